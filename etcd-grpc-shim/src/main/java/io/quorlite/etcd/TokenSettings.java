@@ -11,6 +11,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -45,7 +46,7 @@ public final class TokenSettings {
      */
     public static TokenSettings parse(String text) {
         List<String> parts = new ArrayList<>(List.of(text.split(",", -1)));
-        String kind = parts.remove(0);
+        String kind = parts.remove(0).strip().toLowerCase(Locale.ROOT);
         if (kind.equals("simple") && parts.isEmpty()) {
             return SIMPLE;
         }
@@ -64,7 +65,7 @@ public final class TokenSettings {
             throw new IllegalArgumentException(FORM + "; not without " + METHOD);
         }
         return new TokenSettings(
-                JwtKey.of(method, file(options.get(OWN)), file(options.get(OPEN))),
+                JwtKey.of(method.toUpperCase(Locale.ROOT), file(options.get(OWN)), file(options.get(OPEN))),
                 lifetime(options.getOrDefault(LIFETIME, "5m")));
     }
 

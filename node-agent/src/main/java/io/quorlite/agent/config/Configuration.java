@@ -17,8 +17,6 @@ public final class Configuration {
     /** The name of the file in the data directory, and of the directory of drop-ins beside it. */
     public static final String FILE = "config.yaml";
 
-    private static final List<String> LOG_LEVELS = List.of("error", "warn", "info", "debug", "trace");
-
     private final Map<Key, Setting> settings;
 
     private Configuration(Map<Key, Setting> settings) {
@@ -54,7 +52,7 @@ public final class Configuration {
     }
 
     private void requireApiVersion() {
-        if (!text(Key.API_VERSION).equals(API_VERSION)) {
+        if (!text(Key.API_VERSION).equalsIgnoreCase(API_VERSION)) {
             throw wrong(
                     Key.API_VERSION, "this version reads '" + API_VERSION + "', not '" + text(Key.API_VERSION) + "'");
         }
@@ -81,13 +79,27 @@ public final class Configuration {
                 .toList();
     }
 
-    /** @throws Refusal if it is none of the five */
-    public String logLevel() {
-        String level = text(Key.LOG_LEVEL).toLowerCase(Locale.ROOT);
-        if (!LOG_LEVELS.contains(level)) {
-            throw wrong(Key.LOG_LEVEL, "error, warn, info, debug or trace, not '" + text(Key.LOG_LEVEL) + "'");
+    /**
+     * Returns the one of {@code choices} that the setting names, in any letter case.
+     *
+     * @param choices at least two, in lower case
+     * @throws Refusal if the setting has another value
+     */
+    public String choice(Key key, String... choices) {
+        String value = text(key).strip().toLowerCase(Locale.ROOT);
+        List<String> known = List.of(choices);
+        if (!known.contains(value)) {
+            int last = choices.length - 1;
+            throw wrong(
+                    key,
+                    String.join(", ", known.subList(0, last)) + " or " + choices[last] + ", not '" + text(key) + "'");
         }
-        return level;
+        return value;
+    }
+
+    /** @throws Refusal if the level is unknown */
+    public String logLevel() {
+        return choice(Key.LOG_LEVEL, "error", "warn", "info", "debug", "trace");
     }
 
     /**
@@ -96,15 +108,12 @@ public final class Configuration {
      * @throws Refusal if its format is neither of the two
      */
     public boolean isLogStructured() {
-        return switch (text(Key.LOG_FORMAT).toLowerCase(Locale.ROOT)) {
-            case "text" -> false;
-            case "json" -> true;
-            default -> throw wrong(Key.LOG_FORMAT, "text or json, not '" + text(Key.LOG_FORMAT) + "'");
-        };
+        return choice(Key.LOG_FORMAT, "text", "json").equals("json");
     }
 
+    /** @throws Refusal if the TLS mode is unknown */
     public boolean isSecured() {
-        return text(Key.TLS_MODE).equals("auto");
+        return choice(Key.TLS_MODE, "auto", "none").equals("auto");
     }
 
     /** @throws Refusal if it is not a whole number from {@code least} on */

@@ -21,13 +21,9 @@ record HistoryRetention(Duration time, long revisions) {
 
     /** @throws Refusal where a setting is none */
     static HistoryRetention of(Configuration config) {
-        return switch (config.text(Key.COMPACTION_MODE)) {
-            case "periodic" -> new HistoryRetention(time(config), 0);
-            case "revision" -> new HistoryRetention(Duration.ZERO, config.number(Key.COMPACTION_RETENTION, 0));
-            default ->
-                throw config.wrong(
-                        Key.COMPACTION_MODE, "periodic or revision, not '" + config.text(Key.COMPACTION_MODE) + "'");
-        };
+        return config.choice(Key.COMPACTION_MODE, "periodic", "revision").equals("periodic")
+                ? new HistoryRetention(time(config), 0)
+                : new HistoryRetention(Duration.ZERO, config.number(Key.COMPACTION_RETENTION, 0));
     }
 
     private static Duration time(Configuration config) {

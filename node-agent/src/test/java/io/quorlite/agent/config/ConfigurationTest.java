@@ -244,4 +244,16 @@ class ConfigurationTest {
         assertThat(deep.adminSocket()).isNotEqualTo(other.adminSocket());
         assertThat(deep.adminSocket().getParent()).isEqualTo(deep.shortRunIfNeeded());
     }
+
+    @Test
+    void theTlsModeIgnoresLetterCaseAndRejectsUnknownValues(@TempDir Path directory) {
+        Path none = directory.resolve("config.yaml");
+
+        assertThat(Configuration.load(Map.of(Key.TLS_MODE, "Auto"), Map.of(), none)
+                        .isSecured())
+                .isTrue();
+        assertThatThrownBy(() -> Configuration.load(Map.of(Key.TLS_MODE, "on"), Map.of(), none)
+                        .isSecured())
+                .hasMessageContaining("auto or none, not 'on'");
+    }
 }
