@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -88,7 +89,12 @@ final class JwtTokens implements CallerTokens {
     private record Claims(Caller.User user, double begin, double end) {
         static @Nullable Claims of(JsonObject claims) {
             Double revision = number(claims, REVISION);
-            return revision != null && claims.get(USER) instanceof JsonPrimitive name && name.isString()
+            boolean malformedTime =
+                    Stream.of(BEGIN, END).anyMatch(name -> claims.has(name) && number(claims, name) == null);
+            return !malformedTime
+                            && revision != null
+                            && claims.get(USER) instanceof JsonPrimitive name
+                            && name.isString()
                     ? new Claims(
                             new Caller.User(name.getAsString(), revision.longValue()),
                             or(number(claims, BEGIN), Double.NEGATIVE_INFINITY),
@@ -98,7 +104,9 @@ final class JwtTokens implements CallerTokens {
 
         private static @Nullable Double number(JsonObject claims, String name) {
             JsonElement claim = claims.get(name);
-            return claim instanceof JsonPrimitive value && value.isNumber() ? value.getAsDouble() : null;
+            return claim instanceof JsonPrimitive value && value.isNumber() && Double.isFinite(value.getAsDouble())
+                    ? value.getAsDouble()
+                    : null;
         }
 
         private static double or(@Nullable Double value, double otherwise) {

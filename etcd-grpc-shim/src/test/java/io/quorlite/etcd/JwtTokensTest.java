@@ -83,7 +83,11 @@ class JwtTokensTest {
                 "{'username':1,'revision':1}",
                 "{'username':'a','revision':'1'}",
                 "{'username':'a','revision':1,'exp':1000000}",
-                "{'username':'a','revision':1,'nbf':1000001}"
+                "{'username':'a','revision':1,'nbf':1000001}",
+                "{'username':'a','revision':1,'exp':'1'}",
+                "{'username':'a','revision':1,'exp':null}",
+                "{'username':'a','revision':1,'exp':1e999}",
+                "{'username':'a','revision':1,'nbf':'1000001'}"
             })
     void holdForNobodyElse(String claims) throws Exception {
         assertThat(claiming(claims)).isEmpty();
@@ -92,7 +96,7 @@ class JwtTokensTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             simple,                                     | not 'simple,'
-            JWT                                         | simple, or jwt,sign-method=RS256,priv-key=FILE
+            JWS | simple, or jwt,sign-method=RS256,priv-key=FILE
             jwt                                         | not without sign-method
             jwt,sign-method=HS256                       | HS256 needs a private key
             jwt,sign-method=HS256,sign-method=HS256     | not 'sign-method=HS256'
