@@ -200,10 +200,12 @@ class SecuredClusterTest {
     void rotateCaCanBeUndoneBeforeTheOldOneIsDropped() throws Exception {
         Credentials old = authority.issue(client());
         cluster.node(2).ok("certs", "rotate-ca", "--keep-old", "1h");
-        Waiting.until(
-                "all to have certificates of the new CA", LIMIT, () -> allAreSignedBy(signing()) && isWaitedOut());
-        assertThat(signing()).isNotEqualTo(SpkiPin.of(authority.certificate()).toString());
-        assertThat(cluster.node(1).ok("certs", "status").out()).contains("is being replaced", "Step 2 of 2");
+        Waiting.until("the grace period", LIMIT, SecuredClusterTest::isWaitedOut);
+        assertThat(allAreSignedBy(SpkiPin.of(authority.certificate()).toString()))
+                .as("the nodes keep the CA that old clients trust")
+                .isTrue();
+        assertThat(cluster.node(1).ok("certs", "status").out())
+                .contains("is being replaced", "Update and restart them by");
         assertThat(cluster.node(1).exits(9, "certs", "rotate-ca").err()).contains("being replaced already");
         assertThat(probe.knock(Port.ETCD, old, client()))
                 .as("both are believed")
@@ -409,7 +411,7 @@ class SecuredClusterTest {
     private static boolean isWaitedOut() throws Exception {
         JsonElement rotation = certs().get("rotation");
         return rotation != null
-                && rotation.getAsJsonObject().get("phase").getAsString().equals("reissue")
+                && rotation.getAsJsonObject().get("clientFilesReady").getAsBoolean()
                 && rotation.getAsJsonObject().getAsJsonArray("waitingFor").isEmpty();
     }
 

@@ -64,8 +64,17 @@ public final class Certificates {
      *
      * @param phase believe or reissue
      * @param waitingFor the members that have not done their part
+     * @param keepOldUntil until when clients with the old files work at least, RFC 3339; null from a release before 0.3
+     * @param clientFilesReady whether {@code pki/} has the files that clients need afterwards
      */
-    public record RotationStatus(String phase, String from, String to, boolean undone, List<String> waitingFor) {}
+    public record RotationStatus(
+            String phase,
+            String from,
+            String to,
+            boolean undone,
+            List<String> waitingFor,
+            @Nullable String keepOldUntil,
+            boolean clientFilesReady) {}
 
     /** @param keepOldSeconds how long the old authority is believed at least; null for an hour */
     record RotationWish(@Nullable Long keepOldSeconds) {}
@@ -102,7 +111,10 @@ public final class Certificates {
                         progress.from(),
                         progress.to(),
                         progress.undone(),
-                        progress.waitingFor()))
+                        progress.waitingFor(),
+                        Instant.ofEpochSecond(Math.max(progress.startedAt(), progress.dropAfter()))
+                                .toString(),
+                        progress.clientFilesReady()))
                 .orElse(null);
     }
 

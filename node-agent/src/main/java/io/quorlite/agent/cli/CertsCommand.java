@@ -82,12 +82,19 @@ final class CertsCommand extends GroupCommand {
 
     private static String rotationText(RotationStatus rotation) {
         String step = rotation.phase().equals("believe")
-                ? "Step 1 of 2: all members learn to believe both"
-                : "Step 2 of 2: all members get new certificates, then the old CA goes";
+                ? "Step 1 of 2: all members trust both CAs and issue new client certificates"
+                : "Step 2 of 2: all members get new certificates, then the old CA is dropped";
+        String clients =
+                ".\nClients over TCP need the new ca.crt, client.crt and client.key (admins: admin.crt and admin.key) from pki/"
+                        + (rotation.clientFilesReady() ? ", which are ready" : ", which are not ready yet")
+                        + (rotation.keepOldUntil() == null
+                                ? ""
+                                : ".\nUpdate and restart them by " + rotation.keepOldUntil()
+                                        + "; their old files work until then");
         return "CA " + SpkiPin.parse(rotation.from()).brief() + " is being replaced by "
                 + SpkiPin.parse(rotation.to()).brief() + (rotation.undone() ? " (undone)" : "") + ".\n" + step
                 + (rotation.waitingFor().isEmpty() ? "" : ".\nWaiting for " + String.join(", ", rotation.waitingFor()))
-                + ".\nUndo: node-agent certs rotate-ca --undo";
+                + clients + ".\nUndo: node-agent certs rotate-ca --undo";
     }
 
     @Command(
@@ -103,7 +110,7 @@ final class CertsCommand extends GroupCommand {
                 names = "--keep-old",
                 defaultValue = "1h",
                 paramLabel = "TIME",
-                description = "How long the old CA is believed at least, for clients to get new certificates (default:"
+                description = "How long clients keep working with their old CA file and certificate (default:"
                         + " ${DEFAULT-VALUE}).")
         String keepOld = "1h";
 

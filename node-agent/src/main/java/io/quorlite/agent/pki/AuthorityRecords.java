@@ -181,7 +181,30 @@ public final class AuthorityRecords {
             RenewalSettings settings,
             Instant now)
             throws CertificateException {
-        ClusterAuthority authority = signing(kek);
+        return issue(signing(kek), key, identity, keptBy, settings, now);
+    }
+
+    /** Returns the CA {@code pin} with its private key; empty if it is not recorded or none of {@code keks} decrypts its key. */
+    Optional<ClusterAuthority> open(SpkiPin pin, List<KeyEncryptionKey> keks) throws CertificateException {
+        Authority authority = records.get(recordName(pin))
+                .map(found -> RecordJson.read(found, Authority.class))
+                .orElse(null);
+        for (KeyEncryptionKey kek : keks) {
+            if (authority != null && authority.isOpenedBy(kek)) {
+                return Optional.of(authority.open(kek));
+            }
+        }
+        return Optional.empty();
+    }
+
+    static Issue issue(
+            ClusterAuthority authority,
+            PublicKey key,
+            LeafIdentity identity,
+            long keptBy,
+            RenewalSettings settings,
+            Instant now)
+            throws CertificateException {
         X509Certificate certificate =
                 LeafCertificates.issue(authority, key, identity, settings.hosts(), settings.lifetime(), now);
         return new Issue(

@@ -11,7 +11,9 @@ import io.quorlite.system.SystemTxn.Change;
 import io.quorlite.system.SystemTxn.Condition;
 import java.io.IOException;
 import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,10 +33,10 @@ import org.slf4j.LoggerFactory;
  * Replaces the cluster's authority without a moment in which members do not believe each other:
  *
  * <pre>
- * BELIEVE   the next authority is recorded; each member believes both        until all members say so
- * REISSUE   the next one signs; each member gives itself a new certificate   until all members have one, and the old
- *                                                                            one was kept for as long as was asked
- * (done)    the old authority is dropped
+ * BELIEVE   the next CA is recorded, and each member trusts both    until all members confirm that
+ *           the next CA issues client and admin certificates        for the grace period, in which clients get the new files
+ * REISSUE   the next CA issues node certificates too                until all members have one
+ * (done)    the old CA is dropped
  * </pre>
  *
  * To undo is to go to REISSUE with the two exchanged, from either phase. The leader makes the steps, on a thread of its own; each is one
@@ -84,14 +86,21 @@ public final class AuthorityRotation implements AutoCloseable {
      * @param to the pin of the one that stays
      * @param dropAfter seconds; the old one is not dropped before
      * @param undone whether {@code to} is the authority that there was before
+     * @param trusted whether all members trust {@code to}, so that the grace period runs
      */
-    record Rotation(Phase phase, String from, String to, long startedAt, long dropAfter, boolean undone) {
+    record Rotation(
+            Phase phase, String from, String to, long startedAt, long dropAfter, boolean undone, boolean trusted) {
         Rotation in(Phase next) {
-            return new Rotation(next, from, to, startedAt, dropAfter, undone);
+            return new Rotation(next, from, to, startedAt, dropAfter, undone, trusted);
+        }
+
+        /** Starts the grace period at {@code now}, because clients could not get the new files earlier. */
+        Rotation trustedAt(long now) {
+            return new Rotation(phase, from, to, startedAt, now + dropAfter - startedAt, undone, true);
         }
 
         Rotation exchanged() {
-            return new Rotation(Phase.REISSUE, to, from, startedAt, 0, !undone);
+            return new Rotation(Phase.REISSUE, to, from, startedAt, 0, !undone, true);
         }
     }
 
@@ -99,9 +108,18 @@ public final class AuthorityRotation implements AutoCloseable {
      * How far it is, for people.
      *
      * @param waitingFor the names of the members that have not done their part yet
+     * @param dropAfter until when clients with the old files work at least, in seconds since 1970
+     * @param clientFilesReady whether the members issue client certificates from the next CA
      */
     public record Progress(
-            Phase phase, String from, String to, long startedAt, boolean undone, List<String> waitingFor) {
+            Phase phase,
+            String from,
+            String to,
+            long startedAt,
+            boolean undone,
+            List<String> waitingFor,
+            long dropAfter,
+            boolean clientFilesReady) {
         public Progress {
             waitingFor = List.copyOf(waitingFor);
         }
@@ -135,8 +153,14 @@ public final class AuthorityRotation implements AutoCloseable {
                     "a member's version cannot take a new sealing key: the next authority's key is sealed with the one that all have");
         }
         long now = clock.instant().getEpochSecond();
-        Rotation rotation = new Rotation(
-                Phase.BELIEVE, old.toString(), made.pin().toString(), now, now + keepOld.toSeconds(), false);
+        X509Certificate oldCa = authority(AuthorityRecords.recordName(old)).parsed();
+        // Old files are of no use to clients while the old CA is not valid.
+        long validFor = oldCa.getNotBefore().toInstant().getEpochSecond() > now
+                ? 0
+                : oldCa.getNotAfter().toInstant().getEpochSecond() - now;
+        long grace = Math.max(0, Math.min(keepOld.toSeconds(), validFor));
+        Rotation rotation =
+                new Rotation(Phase.BELIEVE, old.toString(), made.pin().toString(), now, now + grace, false, false);
         SystemTxn txn = new SystemTxn(
                 List.of(new Condition(RECORD, 0), unchanged(AuthorityRecords.recordName(old))),
                 List.of(
@@ -187,8 +211,18 @@ public final class AuthorityRotation implements AutoCloseable {
                     rotation.to(),
                     rotation.startedAt(),
                     rotation.undone(),
-                    waitingFor(rotation));
+                    waitingFor(rotation),
+                    rotation.dropAfter(),
+                    rotation.trusted() || rotation.phase() == Phase.REISSUE);
         });
+    }
+
+    /** Returns the CA that issues client and admin certificates during the grace period; empty at any other time. */
+    static Optional<SpkiPin> issuerDuringGrace(SystemRecords records) {
+        return records.get(RECORD)
+                .map(found -> RecordJson.read(found, Rotation.class))
+                .filter(rotation -> rotation.phase() == Phase.BELIEVE && rotation.trusted())
+                .map(rotation -> SpkiPin.parse(rotation.to()));
     }
 
     private List<String> waitingFor(Rotation rotation) {
@@ -222,11 +256,22 @@ public final class AuthorityRotation implements AutoCloseable {
             keys.share(believedMembers());
             return;
         }
-        if (rotation.phase() == Phase.BELIEVE) {
+        long now = clock.instant().getEpochSecond();
+        if (rotation.phase() == Phase.BELIEVE && !rotation.trusted() && rotation.dropAfter() > rotation.startedAt()) {
+            Rotation trusted = rotation.trustedAt(now);
+            make(
+                    new SystemTxn(
+                            List.of(new Condition(found.name(), found.version())),
+                            List.of(new Change(RECORD, RecordJson.write(trusted)))),
+                    "all members trust " + rotation.to() + "; clients need the new files by "
+                            + Instant.ofEpochSecond(trusted.dropAfter()));
+        } else if (now < rotation.dropAfter()) {
+            LOG.debug("the old CA stays until {}", Instant.ofEpochSecond(rotation.dropAfter()));
+        } else if (rotation.phase() == Phase.BELIEVE) {
             make(
                     step(found, rotation.in(Phase.REISSUE), false),
-                    "all members believe " + rotation.to() + ", it signs now");
-        } else if (clock.instant().getEpochSecond() >= rotation.dropAfter()) {
+                    "the CA " + rotation.to() + " issues all certificates now");
+        } else {
             make(step(found, rotation, true), "the authority " + rotation.from() + " is dropped");
         }
     }

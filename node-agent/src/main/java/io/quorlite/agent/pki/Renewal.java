@@ -59,6 +59,9 @@ final class Renewal implements AutoCloseable {
     /** Until the leader has made a share for this member. */
     private volatile boolean lacksKey;
 
+    /** The next CA during the grace period of a rotation, if this member can decrypt its key. It issues client and admin certificates. */
+    private volatile Optional<ClusterAuthority> clientIssuer = Optional.empty();
+
     private long retryMillis = RETRY_MILLIS_MIN; // of the thread
     private @Nullable LocalDate authorityTold; // likewise
     private String failureTold = ""; // likewise
@@ -101,6 +104,7 @@ final class Renewal implements AutoCloseable {
     private void authoritiesMayHaveChanged() {
         boolean same = believedHere().equals(Set.copyOf(authorities.believed()))
                 && identity.shown().map(this::isOfSigningAuthority).orElse(true)
+                && clientIssuer.map(ClusterAuthority::pin).equals(AuthorityRotation.issuerDuringGrace(records))
                 && !lacksKey;
         if (!same && asked.compareAndSet(false, true)) {
             lookNow();
@@ -197,9 +201,11 @@ final class Renewal implements AutoCloseable {
         }
     }
 
-    private Set<String> keepKeys() throws IOException {
+    private Set<String> keepKeys() throws IOException, CertificateException {
         Set<String> opened = keys.keep();
         lacksKey = opened.size() < authorities.believed().size();
+        SpkiPin next = AuthorityRotation.issuerDuringGrace(records).orElse(null);
+        clientIssuer = next == null ? Optional.empty() : authorities.open(next, directory.keyEncryptionKeys());
         return opened;
     }
 
@@ -325,10 +331,19 @@ final class Renewal implements AutoCloseable {
 
     private boolean isOfSigningAuthority(Credentials credentials) {
         List<X509Certificate> chain = credentials.chain();
-        return authorities
-                .signingPin()
+        CertificateRole role = LeafIdentity.of(credentials.certificate())
+                .map(LeafIdentity::role)
+                .orElse(CertificateRole.NODE);
+        return issuerDuringGrace(role)
+                .map(ClusterAuthority::pin)
+                .or(authorities::signingPin)
                 .map(SpkiPin.of(chain.get(chain.size() - 1))::equals)
                 .orElse(true);
+    }
+
+    /** Node certificates stay with the old CA during the grace period, because clients with the old files trust no other. */
+    private Optional<ClusterAuthority> issuerDuringGrace(CertificateRole role) {
+        return role == CertificateRole.NODE ? Optional.empty() : clientIssuer;
     }
 
     /** Who this node is; empty before it shows anything. */
@@ -351,10 +366,11 @@ final class Renewal implements AutoCloseable {
     }
 
     private void issue(LeafIdentity holder) throws IOException, CertificateException {
-        KeyEncryptionKey kek = keys.signing();
+        Optional<ClusterAuthority> next = issuerDuringGrace(holder.role());
+        ClusterAuthority issuer = next.isPresent() ? next.get() : authorities.signing(keys.signing());
         long keptBy = self().map(LeafIdentity::memberId).orElse(holder.memberId());
         KeyPair keys = LeafCertificates.newKeys();
-        Issue issue = authorities.issue(kek, keys.getPublic(), holder, keptBy, settings, clock.instant());
+        Issue issue = AuthorityRecords.issue(issuer, keys.getPublic(), holder, keptBy, settings, clock.instant());
         directory.prepare(holder.role(), keys.getPrivate()); // else each try on a full disk would leave a record
         Waits.get(records.commit(new SystemTxn(List.of(), List.of(issue.remembered()))), "recording a new certificate");
         Credentials renewed = new Credentials(keys.getPrivate(), issue.chain());

@@ -187,7 +187,7 @@ class AuthorityRotationTest {
         now.pass(ClusterAuthority.LIFETIME.plus(Duration.ofDays(1)));
         look();
 
-        rotation.start(null, TestPki.CLUSTER, Duration.ZERO);
+        rotation.start(null, TestPki.CLUSTER, Duration.ofHours(1)); // an expired CA gets no grace period
         for (int step = 0; step < 3; step++) {
             look();
             rotation.look();
@@ -227,9 +227,28 @@ class AuthorityRotationTest {
             rotation.look();
         }
         assertThat(authorities.believed()).hasSize(2);
+        SpkiPin next = SpkiPin.parse(rotation.progress().orElseThrow().to());
+        for (Node node : nodes) {
+            node.renewal.renewAll();
+            assertThat(node.issuer())
+                    .as("clients with the old ca.crt trust no other")
+                    .isEqualTo(old);
+            assertThat(SpkiPin.of(node.directory
+                            .credentials(CertificateRole.CLIENT)
+                            .orElseThrow()
+                            .chain()
+                            .get(1)))
+                    .isEqualTo(next);
+            assertThat(node.directory.authorities()).hasSize(2);
+        }
+        X509Certificate handedOut = client(nodes.get(0));
 
         now.pass(Duration.ofHours(1));
         rotation.look();
+        look();
+        rotation.look();
+
+        assertThat(client(nodes.get(0))).isEqualTo(handedOut);
 
         assertThat(authorities.believed()).hasSize(1);
     }
@@ -252,6 +271,8 @@ class AuthorityRotationTest {
     void isUndoneWhenEverythingWasReissued() throws Exception {
         rotation.start(null, TestPki.CLUSTER, Duration.ofHours(1));
         look();
+        rotation.look();
+        now.pass(Duration.ofHours(1));
         rotation.look();
         look();
         assertThat(nodes).noneSatisfy(node -> assertThat(node.issuer()).isEqualTo(old));
@@ -295,6 +316,8 @@ class AuthorityRotationTest {
             rotation.look();
         }
         now.pass(Duration.ofHours(1));
+        rotation.look();
+        look();
         rotation.look();
         look();
 
