@@ -34,7 +34,7 @@ public final class EncryptedBackup {
     }
 
     /**
-     * Encrypts a backup, for its owner alone. It is there under its name when it is whole and on the disk.
+     * Encrypts a backup, for its owner alone. The file gets its name after it has been synced, read back and decrypted.
      *
      * @param backup stays as it is
      * @throws java.nio.file.FileAlreadyExistsException if there is something of that name
@@ -47,7 +47,7 @@ public final class EncryptedBackup {
         BackupFile.requireNew(file);
         requireRoom(backup, file);
         String salt = EncryptedHead.newSalt();
-        EncryptedHead.Secret secret = EncryptedHead.secret(passphrase, salt, iterations);
+        EncryptedHead.Secret secret = EncryptedHead.secret(passphrase.text(), salt, iterations);
         EncryptedHead head =
                 new EncryptedHead(BackupFile.read(backup), Files.size(backup), iterations, salt, secret.check());
         PieceCipher cipher = head.cipher(secret);
@@ -67,6 +67,8 @@ public final class EncryptedBackup {
                 }
                 channel.force(true);
             }
+            var unused = read(unfinished);
+            decrypt(unfinished, OutputStream.nullOutputStream(), written -> secret, pace);
             DurableFile.rename(unfinished, file);
         } finally {
             Files.deleteIfExists(unfinished);
@@ -106,7 +108,7 @@ public final class EncryptedBackup {
         try {
             BackupFile.createPrivate(backup);
             try (OutputStream out = Files.newOutputStream(backup)) {
-                decrypt(file, out, passphrase, Pace.full());
+                decrypt(file, out, head -> head.secret(passphrase), Pace.full());
             }
             whole = true;
         } finally {
@@ -123,13 +125,17 @@ public final class EncryptedBackup {
      * @throws DamagedBackupException if it was changed or cut off
      */
     public static void check(Path file, Passphrase passphrase, Pace pace) throws IOException {
-        decrypt(file, OutputStream.nullOutputStream(), passphrase, pace);
+        decrypt(file, OutputStream.nullOutputStream(), head -> head.secret(passphrase), pace);
     }
 
-    private static void decrypt(Path file, OutputStream out, Passphrase passphrase, Pace pace) throws IOException {
+    private interface Secrets {
+        EncryptedHead.Secret of(EncryptedHead head) throws WrongPassphraseException;
+    }
+
+    private static void decrypt(Path file, OutputStream out, Secrets secrets, Pace pace) throws IOException {
         try (InputStream in = open(file)) {
             EncryptedHead head = EncryptedHead.read(in);
-            PieceCipher cipher = head.cipher(head.secret(passphrase));
+            PieceCipher cipher = head.cipher(secrets.of(head));
             int length = PIECE_BYTES + PieceCipher.TAG_BYTES;
             byte[] piece = in.readNBytes(length);
             do {

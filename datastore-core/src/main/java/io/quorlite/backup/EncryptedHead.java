@@ -36,7 +36,10 @@ record EncryptedHead(Backup backup, long length, int iterations, String salt, St
 
     private static final int SALT_BYTES = 16;
     private static final int KEY_BYTES = 32;
-    private static final int LENGTH_MAX = 16 << 10;
+
+    /** Far more than the names of the 1,000 SQL databases that a cluster can have. */
+    private static final int LENGTH_MAX = 1 << 20;
+
     private static final String HASH = "\nsha256 ";
 
     /** What was made of a passphrase. */
@@ -62,14 +65,21 @@ record EncryptedHead(Backup backup, long length, int iterations, String salt, St
         return HexFormat.of().formatHex(salt);
     }
 
-    Secret secret(Passphrase passphrase) {
-        return secret(passphrase, salt, iterations);
+    /** Returns the secret of the reading of the passphrase that this file was encrypted with. */
+    Secret secret(Passphrase passphrase) throws WrongPassphraseException {
+        for (String reading : passphrase.readings()) {
+            Secret secret = secret(reading, salt, iterations);
+            if (secret.check().equals(check)) {
+                return secret;
+            }
+        }
+        throw new WrongPassphraseException();
     }
 
     /** Takes half a second of a core, which is what guesses cost, too. */
-    static Secret secret(Passphrase passphrase, String salt, int iterations) {
+    static Secret secret(String passphrase, String salt, int iterations) {
         PBEKeySpec spec = new PBEKeySpec(
-                passphrase.characters(), HexFormat.of().parseHex(salt), iterations, 2 * KEY_BYTES * Byte.SIZE);
+                passphrase.toCharArray(), HexFormat.of().parseHex(salt), iterations, 2 * KEY_BYTES * Byte.SIZE);
         try {
             return new Secret(SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256")
                     .generateSecret(spec)

@@ -2,40 +2,88 @@ package io.quorlite.backup;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.stream.Stream;
 
-/** What keys of encrypted backups are made from. */
+/** The secret from which the keys of encrypted backups are derived. */
 public final class Passphrase {
     private static final int CHARS_MIN = 12;
     private static final int BYTES_MAX = 1024;
+    private static final String BYTE_ORDER_MARK = "\uFEFF";
+
+    /** Precedes the hexadecimal form of a passphrase that is not text. No line of text contains a line break. */
+    private static final String BINARY = "\n";
 
     private final String text;
+    private final String textOfRelease02;
 
-    private Passphrase(String text) {
+    private Passphrase(String text, String textOfRelease02) {
         this.text = text;
+        this.textOfRelease02 = textOfRelease02;
     }
 
     /**
-     * The first line of a file.
+     * Reads the first line of a file: UTF-8, UTF-16 with a byte order mark, or arbitrary bytes. A byte order mark is not part of the line.
      *
-     * @throws IOException also if there is too little in it, or too much
+     * @throws IOException also if the line is too short or the file too long
      */
     public static Passphrase in(Path file) throws IOException {
         byte[] content;
         try (InputStream in = Files.newInputStream(file)) {
             content = in.readNBytes(BYTES_MAX + 1);
         }
-        String line = new String(content, StandardCharsets.UTF_8).split("\\R", 2)[0];
-        if (content.length > BYTES_MAX || line.length() < CHARS_MIN) {
-            throw new IOException("the passphrase in " + file + " is to be one line of at least " + CHARS_MIN
+        // Release 0.2 kept a byte order mark, and replaced every byte that is not UTF-8 with U+FFFD.
+        String lossy = firstLine(new String(content, StandardCharsets.UTF_8));
+        if (content.length > BYTES_MAX || lossy.length() < CHARS_MIN) {
+            throw new IOException("the passphrase in " + file + " must be one line of at least " + CHARS_MIN
                     + " characters, in a file of at most " + BYTES_MAX + " bytes");
         }
-        return new Passphrase(line);
+        return new Passphrase(decode(content), lossy);
     }
 
-    char[] characters() {
-        return text.toCharArray();
+    private static String decode(byte[] content) {
+        int end = 0;
+        while (end < content.length && content[end] != '\n' && content[end] != '\r') {
+            end++;
+        }
+        int mark = ByteBuffer.wrap(content).getChar();
+        boolean utf16 = mark == 0xFEFF || mark == 0xFFFE;
+        try {
+            String line = firstLine(
+                    utf16
+                            ? StandardCharsets.UTF_16
+                                    .newDecoder()
+                                    .decode(ByteBuffer.wrap(content))
+                                    .toString()
+                            : StandardCharsets.UTF_8
+                                    .newDecoder()
+                                    .decode(ByteBuffer.wrap(content, 0, end))
+                                    .toString());
+            return line.startsWith(BYTE_ORDER_MARK) ? line.substring(1) : line;
+        } catch (CharacterCodingException e) {
+            return BINARY + HexFormat.of().formatHex(content, 0, end);
+        }
+    }
+
+    private static String firstLine(String text) {
+        return text.split("\\R", 2)[0];
+    }
+
+    /** Returns the text with which new backups are encrypted. */
+    String text() {
+        return text;
+    }
+
+    /** Returns the texts with which a backup may have been encrypted, by this release or by release 0.2. */
+    List<String> readings() {
+        return Stream.of(text, textOfRelease02, BYTE_ORDER_MARK + text)
+                .distinct()
+                .toList();
     }
 }

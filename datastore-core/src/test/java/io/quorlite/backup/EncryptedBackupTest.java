@@ -7,16 +7,24 @@ import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.Op;
+import io.quorlite.sqlite.Pace;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(120)
 class EncryptedBackupTest {
@@ -102,5 +110,56 @@ class EncryptedBackupTest {
     @Test
     void aPassphraseIsNotShort() {
         assertThatThrownBy(() -> passphrase("short")).hasMessageContaining("one line of at least 12 characters");
+    }
+
+    @Test
+    void readsTheHeaderOfAThousandDatabases() throws Exception {
+        List<String> names = IntStream.range(0, 1_000)
+                .mapToObj(i -> "tenant-" + new UUID(i, i))
+                .toList();
+        EncryptedHead head = new EncryptedHead(BackupFile.read(backup).with(names, List.of()), 1, 1, "00", "00");
+
+        assertThat(EncryptedHead.read(new ByteArrayInputStream(head.bytes()))).isEqualTo(head);
+    }
+
+    private Passphrase passphrase(byte[] content) throws IOException {
+        return Passphrase.in(Files.write(folder.resolve("passphrase"), content));
+    }
+
+    @Test
+    void passphrasesThatAreNotUtf8Differ() throws Exception {
+        Path file = folder.resolve("binary.enc");
+        Passphrase right = passphrase("\u00e4".repeat(16).getBytes(StandardCharsets.ISO_8859_1));
+        Passphrase wrong = passphrase("\u00f6".repeat(16).getBytes(StandardCharsets.ISO_8859_1));
+        TestEncryption.encrypt(backup, file, right);
+
+        EncryptedBackup.check(file, right, Pace.full());
+        assertThatThrownBy(() -> EncryptedBackup.check(file, wrong, Pace.full()))
+                .isInstanceOf(WrongPassphraseException.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    void aByteOrderMarkIsNotPartOfThePassphrase(String charset) throws Exception {
+        Passphrase marked = passphrase("\uFEFFcorrect horse battery staple\r\n".getBytes(Charset.forName(charset)));
+
+        assertThat(marked.text()).isEqualTo("correct horse battery staple");
+        EncryptedBackup.check(encrypted, marked, Pace.full());
+    }
+
+    @Test
+    void acceptsTheKeysThatRelease02DerivedFromSuchFiles() throws Exception {
+        assertOpens("\uFFFD".repeat(16), passphrase("\u00e4".repeat(16).getBytes(StandardCharsets.ISO_8859_1)));
+        assertOpens("\uFEFFcorrect horse battery staple", passphrase("\uFEFFcorrect horse battery staple"));
+        assertOpens("\uFEFFcorrect horse battery staple", passphrase);
+    }
+
+    private void assertOpens(String textOfRelease02, Passphrase given) throws IOException {
+        String check = EncryptedHead.secret(textOfRelease02, "00", 1).check();
+
+        assertThat(new EncryptedHead(BackupFile.read(backup), 1, 1, "00", check)
+                        .secret(given)
+                        .check())
+                .isEqualTo(check);
     }
 }

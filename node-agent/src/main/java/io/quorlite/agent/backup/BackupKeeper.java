@@ -219,16 +219,7 @@ public final class BackupKeeper implements AutoCloseable {
         } finally {
             Files.deleteIfExists(plain);
         }
-        boolean whole = false;
-        try {
-            EncryptedBackup.check(file, passphrase, Pace.beside(store::revision));
-            whole = true;
-            return verified;
-        } finally {
-            if (!whole) {
-                Files.deleteIfExists(file);
-            }
-        }
+        return verified;
     }
 
     private BackupFile.Verified verified(Path file) throws IOException, InterruptedException {

@@ -10,6 +10,9 @@ import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.backup.BackupFile;
 import io.quorlite.backup.DamagedBackupException;
 import io.quorlite.backup.EncryptedBackup;
+import io.quorlite.backup.Passphrase;
+import io.quorlite.backup.WrongPassphraseException;
+import io.quorlite.sqlite.Pace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +31,7 @@ import picocli.CommandLine.Parameters;
         name = "prune",
         description = {
             "Deletes the oldest of the backups that the cluster made by itself, all but the newest.",
-            "First the newest is read to its end: one that is damaged does not count, and is left. Other files stay."
+            "Every backup that is kept is verified first. A corrupt one does not count and is not deleted. Other files stay."
         })
 final class BackupPruneCommand extends AgentCommand {
     @Parameters(
@@ -45,6 +48,18 @@ final class BackupPruneCommand extends AgentCommand {
 
     @Option(names = "--dry-run", description = "Say which would go, and delete nothing.")
     boolean dryRun;
+
+    @Option(
+            names = "--passphrase-file",
+            paramLabel = "FILE",
+            description =
+                    "The passphrase with which to verify encrypted backups (default: this node's backup.passphraseFile).")
+    @Nullable Path passphraseFile;
+
+    @Option(names = "--trust-encrypted", description = "Count encrypted backups as intact without verifying them.")
+    boolean trustEncrypted;
+
+    private @Nullable Passphrase passphrase;
 
     @Override
     ExitCode execute() throws Exception {
@@ -108,21 +123,47 @@ final class BackupPruneCommand extends AgentCommand {
                 : List.of(); // it comes with the first one
     }
 
-    /** None where no backup is whole: then the least damaged may be wanted. */
+    /** Returns the backups that are older than {@link #keep} verified ones. */
     private List<Stored> surplus(List<Stored> cluster) throws IOException {
-        List<Stored> sound = new ArrayList<>(Retention.newestFirst(cluster));
-        while (sound.size() > keep) {
-            Path newest = sound.get(0).file();
-            try {
-                if (!EncryptedBackup.isOne(newest)) { // of one that is, its length is known to be right
-                    var unused = BackupFile.verify(newest);
-                }
-                return Retention.surplus(sound, keep, newest);
-            } catch (DamagedBackupException e) {
-                err().println(newest + " is left: " + e.getMessage());
-                sound.remove(0);
-            }
+        List<Stored> rest = Retention.newestFirst(cluster);
+        int missing = keep;
+        while (missing > 0 && rest.size() > missing) {
+            missing -= isIntact(rest.get(0).file()) ? 1 : 0;
+            rest = rest.subList(1, rest.size());
         }
-        return List.of();
+        return missing == 0 ? rest : List.of();
+    }
+
+    private boolean isIntact(Path file) throws IOException {
+        try {
+            if (!EncryptedBackup.isOne(file)) {
+                var unused = BackupFile.verify(file);
+            } else if (!trustEncrypted) {
+                EncryptedBackup.check(file, passphrase(file), Pace.full());
+            }
+            return true;
+        } catch (DamagedBackupException e) {
+            err().println(file + " is left: " + e.getMessage());
+        } catch (WrongPassphraseException e) {
+            err().println(file + " is left: it was encrypted with another passphrase");
+        }
+        return false;
+    }
+
+    private Passphrase passphrase(Path backup) {
+        if (passphrase == null) {
+            Path file = passphraseFile != null
+                    ? passphraseFile
+                    : BackupSettings.of(folder()).passphraseFile();
+            if (file == null) {
+                throw new Refusal(
+                        ExitCode.USAGE,
+                        "ENCRYPTED",
+                        backup + " is encrypted and cannot be verified, so nothing was deleted.",
+                        "Add --passphrase-file FILE, or --trust-encrypted to delete older backups anyway.");
+            }
+            passphrase = BackupCommand.passphrase(file);
+        }
+        return passphrase;
     }
 }

@@ -2,6 +2,8 @@ package io.quorlite.agent.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorlite.backup.Passphrase;
+import io.quorlite.backup.TestEncryption;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.mvcc.Bytes;
@@ -85,5 +87,46 @@ class BackupPruneCommandTest {
         try (Stream<Path> files = Files.list(directory)) {
             return files.map(file -> file.getFileName().toString()).sorted().toList();
         }
+    }
+
+    @Test
+    void aCorruptEncryptedBackupDoesNotReplaceAnIntactOne() throws Exception {
+        Path plain = Files.createDirectory(folder.resolve("plain"));
+        Path encrypted = Files.createDirectory(folder.resolve("encrypted"));
+        Path passphrase = Files.writeString(folder.resolve("passphrase"), "correct horse battery staple\n");
+        String prefix = "scheduled-" + backups(plain) + "-2030010";
+        for (int day = 2; day <= 4; day++) {
+            TestEncryption.encrypt(
+                    plain.resolve(prefix + day + "-000000.db"),
+                    encrypted.resolve(day + ".enc"),
+                    Passphrase.in(passphrase));
+        }
+        byte[] content = Files.readAllBytes(encrypted.resolve("4.enc"));
+        content[content.length / 2] ^= 1;
+        Files.write(encrypted.resolve("4.enc"), content);
+
+        assertThat(run(
+                        "backup",
+                        "prune",
+                        "--keep",
+                        "1",
+                        "--all",
+                        encrypted.toString(),
+                        "--data-dir",
+                        folder.toString()))
+                .isEqualTo(2);
+        assertThat(names(encrypted)).hasSize(3);
+
+        assertThat(run(
+                        "backup",
+                        "prune",
+                        "--keep",
+                        "1",
+                        "--all",
+                        encrypted.toString(),
+                        "--passphrase-file",
+                        passphrase.toString()))
+                .isZero();
+        assertThat(names(encrypted)).containsExactly("3.enc", "4.enc");
     }
 }
