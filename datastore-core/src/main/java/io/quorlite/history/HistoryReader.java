@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
  * above the compacted revision, so that a missing row is noticed, unless it was the last of its main
  * revision. For one use, on one thread.
  *
- * <p>Of a key that one transaction wrote twice, a compaction to just that revision leaves the newest version. Who
- * starts there hears only that, as from etcd, and the same on every member, whether its sweep has come by or not. The
- * revision's last row always stays.
+ * <p>The compacted revision itself may have no rows: a restore skips to a revision that no transaction wrote, and etcd's
+ * compaction can remove a tombstone there. If one transaction wrote a key twice, a compaction to that revision keeps only
+ * the newest version. A watch that starts there receives only that version, as from etcd, whether or not the sweep has run.
  */
 final class HistoryReader {
     /** Where few keys are wanted, so many rows looked at are enough for one turn. */
@@ -68,8 +68,8 @@ final class HistoryReader {
         last = Revision.lastOf(first - 1);
         rows.history(Revision.firstOf(first), Revision.lastOf(to), row -> accept(row, from));
         // After the rows: had a compaction passed before, rows could be missing.
-        requireNotCompacted(from);
-        long read = Revision.mainOf(last);
+        boolean fromCompacted = requireNotCompacted(from) == from;
+        long read = Math.max(Revision.mainOf(last), fromCompacted ? from : 0);
         if (!stopped && read != to) {
             throw HistoryRow.missing(Revision.firstOf(read + 1));
         }
@@ -100,11 +100,12 @@ final class HistoryReader {
     }
 
     /**
-     * Whether the rows missing before {@code packed} are of the compacted revision, whose sweep may have taken them.
-     * Those that a later compaction took, since the read was let in, are no damage either: then it is refused.
+     * Returns whether all rows missing before {@code packed} belong to the compacted revision.
+     *
+     * @throws MvccException if a later compaction has passed {@code from} since the read began
      */
     private boolean isBehindSwept(long packed, long from) {
-        return requireNotCompacted(from) == from && Revision.mainOf(packed) == from;
+        return requireNotCompacted(from) == from && packed <= Revision.firstOf(from + 1);
     }
 
     /** Whether the sweep of the compacted revision takes {@code row}, or would have if it had come by. */
