@@ -105,7 +105,9 @@ final class HashCheck {
     }
 
     private Verdict verdict(Comparison now) {
-        return trail.isSilent() || !alarms.differences().isEmpty() ? Verdict.DIFFERENT : now.verdict();
+        return trail.isSilent() || !alarms.differences().isEmpty()
+                ? Verdict.DIFFERENT
+                : now.verdict(alarms.corruptMembers());
     }
 
     private HashQuestion.Answer judge(long member, Comparison now) {

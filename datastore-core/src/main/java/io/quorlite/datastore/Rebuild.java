@@ -219,7 +219,10 @@ final class Rebuild implements AutoCloseable {
             }
             Verdict leader = await(question.get()).leader();
             if (!isTrusted(leader, voters())) {
-                told("no majority is known yet to have the same data as the leader; start all members");
+                told(
+                        leader == Verdict.DIFFERENT
+                                ? "the members' data has diverged; see the alarm CORRUPT"
+                                : "the leader is still comparing its data with the other voters'; start any voter that is down");
                 return PAUSE_MILLIS;
             }
             if (System.nanoTime() - restedNanos < 0 && state.outvoted().isSet()) {

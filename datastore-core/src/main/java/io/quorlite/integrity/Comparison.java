@@ -33,6 +33,25 @@ public record Comparison(long leader, SortedMap<Long, Hashes> told, Set<Long> vo
     }
 
     /**
+     * Returns the verdict on the leader's data if some members are corrupt. A member that is corrupt at its start knows one hash only, which
+     * the leader may no longer have. If every voter either agrees with the leader or is corrupt, no voter has better data than the leader.
+     *
+     * @param corrupt the members that have reported their own database as corrupt
+     */
+    public Verdict verdict(Set<Long> corrupt) {
+        Verdict byMajority = verdict();
+        Hashes own = told.get(leader);
+        if (byMajority != Verdict.UNKNOWN || own == null || corrupt.contains(leader)) {
+            return byMajority;
+        }
+        boolean noBetterData = voters.stream().allMatch(voter -> {
+            Hashes hashes = told.get(voter);
+            return hashes != null && (corrupt.contains(voter) || own.equalUpTo(hashes) >= 0);
+        });
+        return noBetterData ? Verdict.SOUND : Verdict.UNKNOWN;
+    }
+
+    /**
      * Who is wrong for certain, with the first place in the log where that is known: a majority of the voters has something
      * else there, and all of these are {@link #witnesses}.
      */

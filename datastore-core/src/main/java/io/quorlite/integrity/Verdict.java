@@ -5,7 +5,7 @@ public enum Verdict {
     /** No majority is known to have the same, and nobody to differ. */
     UNKNOWN,
 
-    /** A majority of the voters has the same, and whoever differs is known to be wrong. */
+    /** A quorum has the same data, or all other voters are corrupt; and every member that differs is known to have diverged. */
     SOUND,
 
     /** Members have applied different things, and it is not known for certain who is right; or it is known, and not the leader. */

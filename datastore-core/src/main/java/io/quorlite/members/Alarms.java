@@ -65,6 +65,14 @@ public final class Alarms implements MemberBelongings {
                 .toList();
     }
 
+    /** Returns the members that have reported their own database as corrupt. */
+    public Set<Long> corruptMembers() {
+        return records.list(FOUND).stream()
+                .filter(told -> types(told).contains(Type.CORRUPT))
+                .map(Alarms::memberOf)
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
     private Stream<Alarm> raised() {
         return records.list(RAISED).stream()
                 .flatMap(known -> types(known).stream().map(type -> new Alarm(memberOf(known), type)));

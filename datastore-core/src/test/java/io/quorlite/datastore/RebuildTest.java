@@ -22,11 +22,14 @@ import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -324,5 +327,38 @@ class RebuildTest {
         store.begin();
         machine.apply(new Command.LeaseGrant(NEVER_GRANTED, 3600));
         store.commit(position.appliedIndex(), position.appliedTerm(), machine.stateHash());
+    }
+
+    @Test
+    void twoMembersThatAreCorruptAtTheirStartAreRepairedByAHealthyOneThatIsFurther() throws Exception {
+        int healthy = cluster.leader();
+        List<Integer> corrupt = List.of((healthy + 1) % TestCluster.SIZE, (healthy + 2) % TestCluster.SIZE);
+        String key = "a key that is corrupted on two members";
+        put(cluster.member(healthy), key, "1");
+        cluster.awaitEqual();
+        cluster.close();
+        cluster.start(healthy)
+                .node()
+                .integrity()
+                .trail()
+                .restart(1, 0); // as if the others' last entry had left its trail of hashes
+        List<CompletableFuture<Datastore>> starts = new ArrayList<>();
+        for (int member : corrupt) {
+            flip(temp.resolve("n" + member + "/db/quorlite.db"), key);
+            starts.add(CompletableFuture.supplyAsync(() -> startUnchecked(member), task -> new Thread(task).start()));
+        }
+
+        for (CompletableFuture<Datastore> start : starts) {
+            assertThat(get(start).node().state().isDamaged()).isFalse();
+        }
+        cluster.awaitEqual();
+    }
+
+    private static Datastore startUnchecked(int member) {
+        try {
+            return cluster.start(member);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 }

@@ -204,4 +204,22 @@ class VerdictTest {
         assertThat(encoded.remaining()).isZero();
         assertThat(Hashes.decode(encoded.flip())).isEqualTo(trail.hashes());
     }
+
+    @Test
+    void theLeaderIsSoundIfEveryVoterThatCannotBeComparedIsCorrupt() {
+        applied(1, 100, Long.MAX_VALUE);
+        HashTrail atStart = new HashTrail();
+        atStart.restart(45, 45 * 31);
+        told.put(2L, atStart.hashes());
+        assertThat(of(THREE).verdict(Set.of(2L, 3L))).as("member 3 is down").isEqualTo(Verdict.UNKNOWN);
+
+        told.put(3L, atStart.hashes());
+        assertThat(of(THREE).verdict(Set.of(2L)))
+                .as("member 3 may have better data")
+                .isEqualTo(Verdict.UNKNOWN);
+        assertThat(of(THREE).verdict(Set.of(2L, 3L))).isEqualTo(Verdict.SOUND);
+
+        applied(3, 100, 90);
+        assertThat(of(THREE).verdict(Set.of(2L, 3L))).isEqualTo(Verdict.DIFFERENT);
+    }
 }
