@@ -261,7 +261,7 @@ public final class HostChecks {
         } catch (IOException e) {
             String reason = String.valueOf(e.getMessage());
             String holder = reason.contains("in use")
-                    ? PortHolder.of(address.port())
+                    ? PortHolder.of(new InetSocketAddress(address.host(), address.port()))
                             .map(process -> process + " has it; stop that, or ")
                             .orElse("")
                     : reason + "; ";

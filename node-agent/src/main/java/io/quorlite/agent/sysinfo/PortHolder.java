@@ -1,10 +1,18 @@
 package io.quorlite.agent.sysinfo;
 
 import java.io.IOException;
+import java.net.Inet4Address;
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
@@ -18,11 +26,11 @@ final class PortHolder {
 
     private PortHolder() {}
 
-    /** {@code process 4711 (java)}; empty where it cannot be seen. */
-    static Optional<String> of(int port) {
+    /** Returns the process that keeps {@code wanted} from being bound, as {@code process 4711 (java)}; empty if it is not visible. */
+    static Optional<String> of(InetSocketAddress wanted) {
         Set<String> sockets = new HashSet<>();
         for (String table : new String[] {"tcp", "tcp6"}) {
-            sockets.addAll(sockets(PROC.resolve("net").resolve(table), port));
+            sockets.addAll(sockets(PROC.resolve("net").resolve(table), wanted));
         }
         if (sockets.isEmpty()) {
             return Optional.empty();
@@ -41,14 +49,15 @@ final class PortHolder {
     }
 
     /** Columns: number, local address, remote address, state, …, and as the tenth the socket's inode. */
-    private static Set<String> sockets(Path table, int port) {
+    private static Set<String> sockets(Path table, InetSocketAddress wanted) {
         Set<String> sockets = new HashSet<>();
         try {
             for (String line : Files.readAllLines(table)) {
                 String[] columns = COLUMNS.split(line.strip(), -1);
                 if (columns.length > 9
-                        && columns[1].endsWith(String.format(Locale.ROOT, ":%04X", port))
-                        && columns[3].equals(LISTENS)) {
+                        && columns[1].endsWith(String.format(Locale.ROOT, ":%04X", wanted.getPort()))
+                        && columns[3].equals(LISTENS)
+                        && overlap(address(columns[1]), wanted.getAddress())) {
                     sockets.add("socket:[" + columns[9] + "]");
                 }
             }
@@ -56,6 +65,22 @@ final class PortHolder {
             return Set.of(); // no Linux, or no IPv6
         }
         return sockets;
+    }
+
+    /** Parses {@code 0100007F:094B}: the kernel prints each 32-bit word of the address in the host's byte order. */
+    private static InetAddress address(String column) throws UnknownHostException {
+        int digits = column.indexOf(':');
+        ByteBuffer bytes = ByteBuffer.allocate(digits / 2).order(ByteOrder.nativeOrder());
+        for (int at = 0; at < digits; at += 2 * Integer.BYTES) {
+            bytes.putInt(HexFormat.fromHexDigits(column, at, at + 2 * Integer.BYTES));
+        }
+        return InetAddress.getByAddress(bytes.array());
+    }
+
+    private static boolean overlap(InetAddress bound, InetAddress wanted) {
+        return bound.equals(wanted)
+                || wanted.isAnyLocalAddress()
+                || (bound.isAnyLocalAddress() && (bound instanceof Inet6Address || wanted instanceof Inet4Address));
     }
 
     private static boolean has(Path process, Set<String> sockets) {

@@ -6,6 +6,7 @@ import io.quorlite.agent.sysinfo.Finding.Verdict;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.testing.RealTime;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,6 +49,18 @@ class HostChecksTest {
         }
         try (var left = Files.list(folder)) {
             assertThat(left).as("files of the checks").isEmpty();
+        }
+    }
+
+    @Test
+    void namesOnlyAProcessThatHoldsTheSameAddress() throws Exception {
+        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+            assertThat(PortHolder.of(new InetSocketAddress("127.0.0.1", taken.getLocalPort())))
+                    .isPresent();
+            assertThat(PortHolder.of(new InetSocketAddress(taken.getLocalPort())))
+                    .isPresent();
+            assertThat(PortHolder.of(new InetSocketAddress("127.254.253.252", taken.getLocalPort())))
+                    .isEmpty();
         }
     }
 }
