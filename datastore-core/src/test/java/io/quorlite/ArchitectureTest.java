@@ -301,7 +301,7 @@ class ArchitectureTest {
             .and()
             .haveNameNotMatching(
                     ".*\\.(Accounts|ClusterMembers|Datastore|DatastoreConfig|Databases|DatabaseStatus|DatastoreCounts|DatastoreException|DatastoreStatus"
-                            + "|DefragmentResult|HashResult|LeaseStatus|Logins|LogPosition|MemberOrders|MemberOutcome|QuorumLoss|ReadLevel|StoreClient|SystemRecords"
+                            + "|DefragmentResult|HashResult|HeapLimits|IndexMemory|LeaseStatus|Logins|LogPosition|MemberOrders|MemberOutcome|QuorumLoss|ReadLevel|StoreClient|SystemRecords"
                             + "|package-info)")
             .should()
             .bePublic();

@@ -16,6 +16,13 @@ public final class AuthBackup {
                 .toList();
     }
 
+    /** Returns the record that a backup of these records needs so that restoring it turns authentication off; none if it has one. */
+    public static List<SystemRecord> missingState(List<SystemRecord> records) {
+        return state(records) != null
+                ? List.of()
+                : List.of(new SystemRecord(AuthRecords.STATE, AuthRecords.encode(AuthSwitch.OFF), 1));
+    }
+
     /**
      * The records of a store whose data is replaced by a backup's: its own, with users and roles as they were then. Those of
      * before stay where the backup knows of none, as it is older than they are: nothing opens by itself. What callers have

@@ -6,6 +6,7 @@ import io.quorlite.directory.MemberSettings;
 import io.quorlite.directory.StoppedDirectory;
 import io.quorlite.files.DurableFile;
 import io.quorlite.history.DatabasesBehind;
+import io.quorlite.history.IndexSize;
 import io.quorlite.history.StoreFile;
 import io.quorlite.history.StorePosition;
 import io.quorlite.sqlite.DatabaseCopies;
@@ -18,6 +19,7 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -143,11 +145,29 @@ public final class BackupFile {
         return new Verified(backup, Files.size(file), hash);
     }
 
-    /** @throws DamagedBackupException if it is no backup, or cut off */
+    /**
+     * Returns the facts of a backup or an etcd snapshot. Takes time in proportion to the number of keys.
+     *
+     * @throws DamagedBackupException if the file is neither, or is truncated
+     */
     public static BackupFacts facts(Path file) throws IOException {
+        if (EtcdSnapshot.isOne(file)) {
+            return EtcdSnapshot.facts(file);
+        }
         Backup backup = read(file);
         long bytes = Files.size(file) - Seal.LENGTH;
-        return new BackupFacts(backup.clusterId(), backup.revision(), bytes, StoreFile.schema(file));
+        try {
+            Path located = DataDirectory.located(file);
+            return new BackupFacts(
+                    backup.clusterId(),
+                    backup.revision(),
+                    bytes,
+                    StoreFile.schema(located),
+                    IndexSize.ofFile(located),
+                    backup.created().getEpochSecond());
+        } catch (StorageException e) {
+            throw new DamagedBackupException("its records are damaged: " + e.getMessage());
+        }
     }
 
     /** How many keys there are in a backup. Takes time with its size. */
@@ -157,7 +177,7 @@ public final class BackupFile {
 
     /**
      * Makes the directory of a member that is the only one of a new cluster with the data of a backup. The member is
-     * then opened with the same settings, and others join it. Revisions go on at {@link #firstRevision}, with all before
+     * then opened with the same settings, and others join it. Revisions continue as {@link RestoreRevision} chooses, with all before
      * compacted: who watched the old cluster is told so, and reads everything again.
      *
      * @param file a backup, or a snapshot of etcd; stays as it is
@@ -167,13 +187,25 @@ public final class BackupFile {
      * @throws DamagedBackupException if the backup is damaged
      */
     public static Verified restore(Path file, Path directory, MemberSettings settings, long seen) throws IOException {
+        return restore(file, directory, settings, seen, 0);
+    }
+
+    /**
+     * Restores a backup into a new directory.
+     *
+     * @param bump the number of revisions to add to the backup's revision; 0 chooses it from the clock
+     */
+    public static Verified restore(Path file, Path directory, MemberSettings settings, long seen, long bump)
+            throws IOException {
         Verified[] verified = new Verified[1];
         try (StoppedDirectory made = StoppedDirectory.create(directory, settings, database -> {
             copy(file, database);
             verified[0] = verify(database); // the copy, as that is what will be used
             Seal.remove(database);
             Backup backup = verified[0].backup();
-            StoreFile.attach(database, firstRevision(backup.revision(), seen) - backup.revision());
+            long revision =
+                    new RestoreRevision(Instant.now(), bump).ofNewCluster(backup.revision(), backup.created(), seen);
+            StoreFile.attach(database, revision - backup.revision());
         })) {
             log.info("{} has the data of {} in {}", made.identity().name(), file, directory);
         }
@@ -181,10 +213,10 @@ public final class BackupFile {
     }
 
     /**
-     * Where a cluster that is made from a backup begins: {@link #REVISIONS_SKIPPED} later, and as often again as it takes
-     * to be far from what was seen. A backup may be restored twice, and the first time has skipped as many.
+     * Returns the first revision of a restored cluster if the clock does not give a higher one: {@code revision} plus as many times
+     * {@link #REVISIONS_SKIPPED} as it takes to be far above {@code seen}.
      *
-     * @param revision the backup's
+     * @param revision the backup's revision
      */
     public static long firstRevision(long revision, long seen) {
         long since = Math.max(0, seen - revision);

@@ -6,7 +6,7 @@ import java.io.IOException;
 public final class DamagedBackupException extends IOException {
     private static final long serialVersionUID = 1;
 
-    DamagedBackupException(String message) {
+    public DamagedBackupException(String message) {
         super(message);
     }
 }

@@ -4,6 +4,7 @@ import io.quorlite.bolt.BoltFile;
 import io.quorlite.bolt.BoltWriter;
 import io.quorlite.directory.DataDirectory;
 import io.quorlite.files.DurableFile;
+import io.quorlite.history.IndexSize;
 import io.quorlite.history.StoreFile;
 import io.quorlite.history.StoreFileReader;
 import io.quorlite.history.StoreFileWriter;
@@ -78,6 +79,22 @@ public final class EtcdSnapshot {
     /** What members need to know of the backup that {@link #toBackup} would make. */
     public static BackupFacts facts(Verified verified) {
         return new BackupFacts(0, verified.revision(), verified.bytes(), StoreFile.SCHEMA);
+    }
+
+    /** Reads the facts of a snapshot. A key that was deleted and created again counts twice in the size of the key index. */
+    static BackupFacts facts(Path snapshot) throws IOException {
+        long[] indexBytes = {0};
+        try (EtcdReader data = EtcdReader.open(snapshot)) {
+            data.leases(lease -> indexBytes[0] += IndexSize.ofLeases(1, 0));
+            long revision = data.history((at, kv) -> {
+                boolean first = kv.version() == 1 || at.main() <= data.compactRevision();
+                indexBytes[0] += first
+                        ? IndexSize.of(1, kv.key().length(), 1) + IndexSize.ofLeases(0, kv.lease() == 0 ? 0 : 1)
+                        : IndexSize.of(0, 0, 1);
+            });
+            long created = Files.getLastModifiedTime(snapshot).toInstant().getEpochSecond();
+            return new BackupFacts(0, revision, Files.size(snapshot), StoreFile.SCHEMA, indexBytes[0], created);
+        }
     }
 
     /**

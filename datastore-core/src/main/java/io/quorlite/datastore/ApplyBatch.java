@@ -6,6 +6,7 @@ import io.quorlite.command.RequestId;
 import io.quorlite.command.SqlRound;
 import io.quorlite.history.Store;
 import io.quorlite.integrity.HashTrail;
+import io.quorlite.mvcc.ResultMemory;
 import io.quorlite.replication.CommittedEntry;
 import io.quorlite.statemachine.KvStateMachine;
 import io.quorlite.statemachine.Outcome;
@@ -30,6 +31,7 @@ final class ApplyBatch implements StoreState.Batch {
     private final WatchHub hub;
     private final ApplyCounts counts;
     private final HashTrail trail;
+    private final long resultBytesMax;
     private final List<Answered> answered = new ArrayList<>();
     private final List<Outcome> followed = new ArrayList<>();
     private long lastIndex;
@@ -43,18 +45,21 @@ final class ApplyBatch implements StoreState.Batch {
      * @param entries at least one is taken
      * @param awaited whether somebody here may wait for a result; others are let go at once
      * @param trail is told the state's hashes after each entry
+     * @param resultBytesMax the heap that the results of one entry may take
      */
     ApplyBatch(
             Iterator<CommittedEntry> entries,
             Predicate<RequestId> awaited,
             WatchHub hub,
             ApplyCounts counts,
-            HashTrail trail) {
+            HashTrail trail,
+            long resultBytesMax) {
         this.entries = entries;
         this.awaited = awaited;
         this.hub = hub;
         this.counts = counts;
         this.trail = trail;
+        this.resultBytesMax = resultBytesMax;
     }
 
     /** An entry with the commands in it whose results are awaited here, and these results. */
@@ -91,8 +96,11 @@ final class ApplyBatch implements StoreState.Batch {
         List<Proposal> proposals = entry.data().length == 0 ? List.of() : CommandCodec.decode(entry.data());
         List<Proposal> own = new ArrayList<>();
         List<Outcome> results = new ArrayList<>();
+        ResultMemory memory = new ResultMemory(resultBytesMax);
         for (Proposal proposal : proposals) {
-            Outcome outcome = machine.apply(proposal.command(), entry.term());
+            boolean isAwaited = awaited.test(proposal.id());
+            ResultMemory.Budget budget = isAwaited ? memory.open() : ResultMemory.discarding();
+            Outcome outcome = machine.apply(proposal.command(), entry.term(), budget);
             counts.applied(outcome);
             events.add(outcome.events());
             loading |= outcome instanceof Outcome.Loading;
@@ -102,10 +110,16 @@ final class ApplyBatch implements StoreState.Batch {
                 rounds.add(new Round(ordered.round(), bytes, entry.index(), entry.term()));
                 producedBytes += bytes;
             }
-            if (awaited.test(proposal.id())) {
+            if (isAwaited) {
+                Outcome result = outcome;
+                if (budget.isDiscarded() && outcome instanceof Outcome.Written written) {
+                    budget.close();
+                    result = new Outcome.ResultDropped(
+                            written.result().revision(), written.result().succeeded());
+                }
                 own.add(proposal);
-                results.add(outcome);
-                producedBytes += OutcomeSize.ofResults(outcome);
+                results.add(result);
+                producedBytes += OutcomeSize.ofResults(result);
             }
             if (!(outcome instanceof Outcome.Written)) {
                 followed.add(outcome);

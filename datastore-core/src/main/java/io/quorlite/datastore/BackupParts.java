@@ -61,6 +61,12 @@ record BackupParts(BackupCalls calls, FormerData formerData, RestoreCalls restor
         if (bytes >= health.quota().bytes()) {
             return "has a quota of " + health.quota().bytes() + " bytes, and the backup is one of " + bytes;
         }
+        HeapLimits heap = health.index().heap();
+        if (backup.indexBytes() > heap.loadableIndexBytes()) {
+            return "has a heap of " + (heap.heapBytes() >> 20)
+                    + " MiB, which is too small for the backup's keys; restart it with a heap of "
+                    + HeapLimits.heapFor(backup.indexBytes()) + " or more";
+        }
         // In the log, beside the data, and in its place; and the old data as a backup.
         long needed = 3 * bytes + state.size().inUseBytes() + copies.databaseBytes();
         return health.disk().canLend(needed)

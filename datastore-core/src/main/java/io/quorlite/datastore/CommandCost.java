@@ -6,6 +6,7 @@ import io.quorlite.command.RestoreStep;
 import io.quorlite.command.SqlRound;
 import io.quorlite.command.SqlStatement;
 import io.quorlite.command.SqlTransaction;
+import io.quorlite.history.IndexSize;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.Compare;
 import io.quorlite.mvcc.KeyRange;
@@ -77,6 +78,30 @@ final class CommandCost {
             return growth(write.txn());
         }
         return command instanceof Command.LeaseGrant ? OVERHEAD_BYTES : 0;
+    }
+
+    /** Returns the most heap that the command adds to the key index and the lease table; 0 for a deletion. */
+    static long indexGrowth(Command command) {
+        if (command instanceof Command.Write write) {
+            return indexGrowth(write.txn());
+        }
+        return command instanceof Command.LeaseGrant ? IndexSize.ofLeases(1, 0) : 0;
+    }
+
+    private static long indexGrowth(Txn txn) {
+        return Math.max(indexGrowth(txn.success()), indexGrowth(txn.failure()));
+    }
+
+    private static long indexGrowth(List<Op> branch) {
+        long growth = 0;
+        for (Op op : branch) {
+            if (op instanceof Op.Put put) {
+                growth += IndexSize.of(1, put.key().length(), 1) + IndexSize.ofLeases(0, put.lease() == 0 ? 0 : 1);
+            } else if (op instanceof Op.Nested nested) {
+                growth += indexGrowth(nested.txn());
+            }
+        }
+        return growth;
     }
 
     /** The bytes of its keys and values. */

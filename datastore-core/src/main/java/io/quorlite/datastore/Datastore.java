@@ -4,6 +4,7 @@ import io.quorlite.auth.Caller;
 import io.quorlite.backup.Backup;
 import io.quorlite.backup.BackupFacts;
 import io.quorlite.backup.BackupFile;
+import io.quorlite.backup.RestoreOptions;
 import io.quorlite.backup.RestorePlan;
 import io.quorlite.backup.RestoreProgress;
 import io.quorlite.disk.DiskStatus;
@@ -90,10 +91,20 @@ public final class Datastore implements AutoCloseable {
     /**
      * The same where it is known how far the cluster came that this one takes the place of.
      *
-     * @param seen its newest revision: the new ones begin far behind it, also where that was restored from the same backup
+     * @param seen its newest revision: the new revisions begin above it
      */
     public static Backup restore(Path backup, DatastoreConfig config, long seen) throws IOException {
-        return BackupFile.restore(backup, config.directory(), config.memberSettings(), seen)
+        return restore(backup, config, seen, 0);
+    }
+
+    /**
+     * Restores a backup into a new directory, with a chosen first revision.
+     *
+     * @param bumpRevision the number of revisions to add to the backup's revision; 0 chooses it from the clock
+     * @throws IllegalArgumentException if the first revision would not exceed {@code seen}, or would be too large
+     */
+    public static Backup restore(Path backup, DatastoreConfig config, long seen, long bumpRevision) throws IOException {
+        return BackupFile.restore(backup, config.directory(), config.memberSettings(), seen, bumpRevision)
                 .backup();
     }
 
@@ -272,6 +283,11 @@ public final class Datastore implements AutoCloseable {
         return node.health().disk().status();
     }
 
+    /** Returns how much of this member's heap the key index takes, and its limit. */
+    public IndexMemory indexMemory() {
+        return node.health().index().status();
+    }
+
     /** What operators must know of the cluster, and what they say themselves. */
     public Alarms alarms() {
         return node.health().alarms();
@@ -387,8 +403,7 @@ public final class Datastore implements AutoCloseable {
      * {@code before-REVISION.db}. Blocks, in proportion to the size of the data.
      *
      * @param backup stays as it is; a snapshot of etcd will do
-     * @param force also with a backup of another cluster, and where members do not say that they can. One whose version
-     *     cannot stops then, until it has another.
+     * @param force whether to use {@link RestoreOptions#FORCE}
      * @param sentBytes is told as the backup is sent
      * @return the revision that the cluster goes on from
      * @throws IOException if the backup is damaged, or cannot be read
@@ -396,7 +411,16 @@ public final class Datastore implements AutoCloseable {
      *     {@link DatastoreException.Kind#OUTCOME_UNKNOWN}
      */
     public long restoreCluster(Path backup, boolean force, LongConsumer sentBytes) throws IOException {
-        return node.backups().restores().restore(backup, force, sentBytes);
+        return restoreCluster(backup, force ? RestoreOptions.FORCE : RestoreOptions.NONE, sentBytes);
+    }
+
+    /**
+     * Restores the running cluster as {@link #restoreCluster(Path, boolean, LongConsumer)} does, with separate overrides.
+     *
+     * @throws IllegalArgumentException if the revision bump is out of range
+     */
+    public long restoreCluster(Path backup, RestoreOptions options, LongConsumer sentBytes) throws IOException {
+        return node.backups().restores().restore(backup, options, sentBytes);
     }
 
     /**
@@ -406,7 +430,16 @@ public final class Datastore implements AutoCloseable {
      * @param backup see {@link io.quorlite.backup.BackupFile#facts}
      */
     public RestorePlan planRestore(BackupFacts backup) {
-        return node.backups().restores().plan(backup);
+        return planRestore(backup, RestoreOptions.NONE);
+    }
+
+    /**
+     * Returns the plan of a restore with the revision bump of {@code options}.
+     *
+     * @throws IllegalArgumentException if the revision bump is out of range
+     */
+    public RestorePlan planRestore(BackupFacts backup, RestoreOptions options) {
+        return node.backups().restores().plan(backup, options.bumpRevision());
     }
 
     /** How far a backup is that the running cluster is to be restored from; empty if there is none on its way. */

@@ -55,20 +55,34 @@ public final class DatastoreException extends RuntimeException {
 
     private final Kind kind;
     private final boolean elsewhere;
+    private final boolean resultTooLarge;
 
     public DatastoreException(Kind kind, String message) {
-        this(kind, message, false);
+        this(kind, message, false, false);
     }
 
-    private DatastoreException(Kind kind, String message, boolean elsewhere) {
+    private DatastoreException(Kind kind, String message, boolean elsewhere, boolean resultTooLarge) {
         super(message, null, false, false);
         this.kind = kind;
         this.elsewhere = elsewhere;
+        this.resultTooLarge = resultTooLarge;
     }
 
     /** This member's own trouble alone: others serve. */
     static DatastoreException askAnother(Kind kind, String message) {
-        return new DatastoreException(kind, message, true);
+        return new DatastoreException(kind, message, true, false);
+    }
+
+    static DatastoreException resultTooLarge(Kind kind, String message) {
+        return new DatastoreException(kind, message, false, true);
+    }
+
+    /**
+     * Returns whether the request's result did not fit in the member's memory. With {@link Kind#OUTCOME_UNKNOWN} the write was
+     * committed and only its result is lost; with any other kind nothing has changed.
+     */
+    public boolean isResultTooLarge() {
+        return resultTooLarge;
     }
 
     public Kind kind() {

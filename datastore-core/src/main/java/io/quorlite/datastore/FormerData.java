@@ -63,6 +63,7 @@ final class FormerData {
         Path backup = FormerDatabases.backupOf(database, FormerDatabases.revisionAfter(former));
         if (Files.notExists(backup)) {
             StoreFile.settle(former);
+            StoreFile.recordAuthState(former);
             Pace pace = backups.pace();
             int hash = StoreFile.hash(former, pace).hash();
             BackupFile.write(

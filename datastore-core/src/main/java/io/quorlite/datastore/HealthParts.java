@@ -21,7 +21,13 @@ import org.jspecify.annotations.Nullable;
  * @param own what this member finds wrong with itself
  */
 record HealthParts(
-        Quota quota, DiskSpace disk, FullDisks fullDisks, DamagedRows damagedRows, OwnAlarms own, Alarms alarms) {
+        Quota quota,
+        IndexQuota index,
+        DiskSpace disk,
+        FullDisks fullDisks,
+        DamagedRows damagedRows,
+        OwnAlarms own,
+        Alarms alarms) {
     /** Behind the name of an alarm that does not end by itself. */
     private static final String RAISED = " until disarmed";
 
@@ -32,6 +38,7 @@ record HealthParts(
             DatastoreConfig config,
             DataDirectory directory,
             Volume volume,
+            HeapLimits heap,
             StoreState state,
             Replication replication,
             SystemCalls records,
@@ -39,6 +46,7 @@ record HealthParts(
             NodeFailure failure)
             throws IOException {
         Quota quota = new Quota(config.quotaBytes());
+        IndexQuota index = new IndexQuota(config.name(), heap, state::indexBytes);
         DiskSpace disk = new DiskSpace(
                 config.name(),
                 volume,
@@ -48,10 +56,10 @@ record HealthParts(
         FullDisks fullDisks =
                 new FullDisks(replication, records, () -> disk.status().isFull());
         DamagedRows damagedRows = new DamagedRows(config.name());
-        OwnAlarms own = new OwnAlarms(state, quota, disk, fullDisks, damagedRows, failure);
+        OwnAlarms own = new OwnAlarms(state, quota, index, disk, fullDisks, damagedRows, failure);
         Alarms alarms = new Alarms(replication, records, own::types);
         records.listen(alarms::changed);
-        return new HealthParts(quota, disk, fullDisks, damagedRows, own, alarms);
+        return new HealthParts(quota, index, disk, fullDisks, damagedRows, own, alarms);
     }
 
     /** A full disk: logs are kept short, for there is no room to let them grow. */

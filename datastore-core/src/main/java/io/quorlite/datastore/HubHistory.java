@@ -65,6 +65,9 @@ final class HubHistory implements WatchHistory {
             throw refused;
         } catch (RuntimeException | Error e) {
             fatal.accept(e);
+            if (Integrity.isInconclusive(e)) {
+                throw Refusals.ofRead(e);
+            }
             throw e;
         }
     }

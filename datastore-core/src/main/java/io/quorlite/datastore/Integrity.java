@@ -7,10 +7,13 @@ import io.quorlite.members.Alarms;
 import io.quorlite.members.ClusterVersion;
 import io.quorlite.replication.Replication;
 import io.quorlite.sqlite.CorruptDatabaseException;
+import io.quorlite.sqlite.MissingRowException;
+import io.quorlite.sqlite.StorageException;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,6 +34,7 @@ final class Integrity implements AutoCloseable {
     private final Rebuild rebuild;
     private final HashCheck check;
     private final Scrub scrub;
+    private final IntegrityCheck fullCheck;
 
     Integrity(
             String name,
@@ -42,13 +46,14 @@ final class Integrity implements AutoCloseable {
             Alarms alarms,
             DamagedRows damagedRows,
             Rebuild.Service service,
-            Executor maintenance,
+            NodeThreads threads,
+            LongSupplier nanoClock,
             NodeFailure failure)
             throws IOException {
         this.state = state;
         this.replication = replication;
         this.damagedRows = damagedRows;
-        this.maintenance = maintenance;
+        this.maintenance = threads.maintenance();
         this.failure = failure;
         this.rebuild = new Rebuild(
                 name,
@@ -62,7 +67,8 @@ final class Integrity implements AutoCloseable {
                 this::replaced,
                 failure::stop);
         this.check = new HashCheck(replication, version, alarms, trail, this::outvoted);
-        this.scrub = new Scrub(state, maintenance, this::readFailed);
+        this.scrub = new Scrub(state, maintenance, this::checkFailed);
+        this.fullCheck = new IntegrityCheck(name, state::checkIntegrity, threads::hashes, nanoClock, this::checkFailed);
         replaced();
         if (state.isDamaged() && state.outvoted().isSet()) {
             trail.silence(trail.life());
@@ -140,8 +146,22 @@ final class Integrity implements AutoCloseable {
                 : thrown == state.outOfService();
     }
 
-    /** A read failed, and nothing was changed. */
+    /** Handles the exception of a failed read: a failed checksum or an I/O error takes effect at once, and anything else starts a check. */
     void readFailed(Throwable thrown) {
+        if (thrown instanceof RuntimeException unexplained && isInconclusive(unexplained)) {
+            fullCheck.start(unexplained);
+        } else {
+            checkFailed(thrown);
+        }
+    }
+
+    /** Returns whether the exception of a read says nothing certain about the data or the disk. */
+    static boolean isInconclusive(Throwable thrown) {
+        return thrown instanceof MissingRowException
+                || (thrown instanceof RuntimeException && !(thrown instanceof StorageException));
+    }
+
+    private void checkFailed(Throwable thrown) {
         if (!(isOnlyVoter() && thrown instanceof CorruptDatabaseException damage && damagedRows.isBearable(damage))) {
             failure.accept(thrown);
         }

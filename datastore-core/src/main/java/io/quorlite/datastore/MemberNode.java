@@ -145,6 +145,7 @@ final class MemberNode implements AutoCloseable {
                 config,
                 directory,
                 surroundings.volumes().of(directory.root()),
+                surroundings.heap(),
                 state,
                 replication,
                 records,
@@ -166,10 +167,23 @@ final class MemberNode implements AutoCloseable {
         this.sweep = new CompactionSweep(state, threads.maintenance(), failure);
         this.defragmentation =
                 new Defragmentation(state, () -> health.disk().status().isFull(), threads.maintenance(), failure);
-        this.reads =
-                new ReadPath(state, logParts.barriers(), threads, config.readThreads(), operations, this::readFailed);
+        this.reads = new ReadPath(
+                state,
+                logParts.barriers(),
+                threads,
+                config.readThreads(),
+                surroundings.heap(),
+                operations,
+                this::readFailed);
         this.writes = new WritePath(
-                new NamedCommands(proposer, state::auth, version), logParts, state, sweep, config, health);
+                new NamedCommands(proposer, state::auth, version),
+                logParts,
+                state,
+                reads,
+                sweep,
+                config,
+                health,
+                nanoClock);
         this.sql = SqlParts.of(
                 config, directory, state, logParts, records, version, health, threads, surroundings, failure);
         this.backups = BackupParts.of(
@@ -197,7 +211,8 @@ final class MemberNode implements AutoCloseable {
                         sweep,
                         backups.formerData(),
                         sql.replicas()),
-                threads.maintenance(),
+                threads,
+                nanoClock,
                 failure));
         this.replica = new StoreReplica(
                 config.name(),
@@ -211,7 +226,7 @@ final class MemberNode implements AutoCloseable {
                 sweep,
                 backups.formerData(),
                 threads.timer(),
-                health.disk(),
+                health,
                 new ApplyCounts(operations),
                 integrity,
                 sql,

@@ -59,6 +59,7 @@ final class MemberRoutine {
         regular.every(RoleKeeper.TICK_MILLIS, node.group()::look);
         regular.every(ANNOUNCE_MILLIS, routine::announce);
         regular.every(FULL_DISKS_MILLIS, node.health().fullDisks()::tick);
+        regular.every(IndexQuota.TICK_MILLIS, node.health().index()::tick);
         regular.every(ALARMS_MILLIS, node.health().alarms()::tick);
         regular.every(VersionKeeper.TICK_MILLIS, node.versionKeeper()::tick);
         regular.every(HashCheck.TICK_MILLIS, node.integrity().check()::tick);

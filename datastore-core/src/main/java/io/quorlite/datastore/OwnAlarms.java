@@ -12,6 +12,7 @@ import java.util.stream.Collectors;
 record OwnAlarms(
         StoreState state,
         Quota quota,
+        IndexQuota index,
         DiskSpace disk,
         FullDisks fullDisks,
         DamagedRows damagedRows,
@@ -24,6 +25,9 @@ record OwnAlarms(
         List<String> alarms = new ArrayList<>();
         if (quota.isUsedUp(state.size().inUseBytes())) {
             alarms.add(Type.NOSPACE.name());
+        }
+        if (index.isUsedUp()) {
+            alarms.add(Type.NOSPACE + " heap");
         }
         if (disk.status().isFull() || fullDisks.isMajority()) {
             alarms.add(DiskSpace.ALARM);

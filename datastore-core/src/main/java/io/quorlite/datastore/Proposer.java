@@ -47,7 +47,8 @@ final class Proposer {
     static final int IN_FLIGHT_MAX = 16;
 
     static final int PENDING_MAX = 20_000;
-    static final long WAITING_BYTES_MAX = 64L << 20;
+    static final long WAITING_BYTES_MAX =
+            Math.min(64L << 20, HeapLimits.ofThisProcess().resultBytes());
 
     /**
      * Clients' commands are refused once the next to be sent has waited for this part of the timeout: who comes behind it

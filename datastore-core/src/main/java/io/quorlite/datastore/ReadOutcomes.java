@@ -2,6 +2,7 @@ package io.quorlite.datastore;
 
 import io.quorlite.auth.AuthException;
 import io.quorlite.mvcc.MvccException;
+import io.quorlite.mvcc.ResultMemory;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -24,9 +25,12 @@ final class ReadOutcomes {
         } catch (MvccException | AuthException | DatastoreException refused) {
             result.completeExceptionally(Refusals.answer(refused));
             return;
+        } catch (ResultMemory.ExceededException e) {
+            result.completeExceptionally(Refusals.ofResult(e));
+            return;
         } catch (RuntimeException | Error e) {
             fatal.accept(e);
-            result.completeExceptionally(Refusals.of(e));
+            result.completeExceptionally(Refusals.ofRead(e));
             return;
         }
         if (value != null) {

@@ -12,6 +12,7 @@ import io.quorlite.mvcc.Op;
 import io.quorlite.mvcc.RangeEvaluator;
 import io.quorlite.mvcc.RangeResult;
 import io.quorlite.mvcc.RangeSink;
+import io.quorlite.mvcc.ResultMemory;
 import io.quorlite.mvcc.Txn;
 import io.quorlite.mvcc.TxnEvaluator;
 import io.quorlite.mvcc.TxnResult;
@@ -42,6 +43,7 @@ final class ReadPath {
     private final ReadOutcomes outcomes;
     private final OperationCounts operations;
     private final SmallReads small;
+    private final ResultMemory results;
 
     /**
      * @param readThreads how many {@link NodeThreads#reads} has
@@ -52,12 +54,14 @@ final class ReadPath {
             AppliedBarriers barriers,
             NodeThreads threads,
             int readThreads,
+            HeapLimits heap,
             OperationCounts operations,
             Consumer<Throwable> fatal) {
         this.state = state;
         this.barriers = barriers;
         this.threads = threads;
         this.operations = operations;
+        this.results = new ResultMemory(heap.resultBytes());
         this.outcomes = new ReadOutcomes(fatal);
         this.small = new SmallReads(state, threads.reads(), readThreads, outcomes);
     }
@@ -92,8 +96,8 @@ final class ReadPath {
 
     private <T> T evaluate(KeySpace keys, Op.Range range, RangeSink<T> sink) {
         boolean ended = false;
-        try {
-            T result = RangeEvaluator.range(keys, range, keys.currentRevision(), sink);
+        try (ResultMemory.Budget budget = results.open()) {
+            T result = RangeEvaluator.range(keys, range, keys.currentRevision(), sink, budget);
             ended = true;
             operations.addRange();
             return result;
@@ -109,11 +113,25 @@ final class ReadPath {
         return validated(
                 () -> TxnValidator.validate(txn, operationsMax),
                 () -> readLarge(level, () -> isLong(txn), keys -> {
-                    RequestRights.require(rights(caller), txn, state.leases());
-                    TxnResult result = TxnEvaluator.read(keys, txn, keys.currentRevision());
+                    TxnResult result = evaluate(keys, txn, caller);
                     operations.add(result);
                     return result;
                 }));
+    }
+
+    /** Evaluates a read-only transaction on the local data, only to find out whether its result fits in memory. */
+    CompletableFuture<Long> measure(Txn txn, Caller caller) {
+        return readLarge(
+                ReadLevel.SERIALIZABLE,
+                () -> true,
+                keys -> evaluate(keys, txn, caller).revision());
+    }
+
+    private TxnResult evaluate(KeySpace keys, Txn txn, Caller caller) {
+        RequestRights.require(rights(caller), txn, state.leases());
+        try (ResultMemory.Budget budget = results.open()) {
+            return TxnEvaluator.read(keys, txn, keys.currentRevision(), budget);
+        }
     }
 
     /** Completes with the revision that a linearizable read finds. */

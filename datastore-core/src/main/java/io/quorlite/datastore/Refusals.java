@@ -4,6 +4,7 @@ import io.quorlite.auth.AuthException;
 import io.quorlite.datastore.DatastoreException.Kind;
 import io.quorlite.mvcc.InvalidRequestException;
 import io.quorlite.mvcc.MvccException;
+import io.quorlite.mvcc.ResultMemory;
 import io.quorlite.replication.ReplicationException;
 import io.quorlite.sqlite.CorruptDatabaseException;
 import java.util.concurrent.CompletableFuture;
@@ -89,6 +90,32 @@ final class Refusals {
             }
         });
         return translated;
+    }
+
+    /** Maps the unexpected exception of a read. If the member keeps serving, the error says so. */
+    static DatastoreException ofRead(Throwable failure) {
+        DatastoreException mapped = of(failure);
+        return Integrity.isInconclusive(failure)
+                ? DatastoreException.askAnother(
+                        mapped.kind(),
+                        "the read failed (" + message(failure)
+                                + "), and this member is checking its data; retry on another member")
+                : mapped;
+    }
+
+    /** Maps the exception of a request whose result did not fit in memory, and that has changed nothing. */
+    static DatastoreException ofResult(ResultMemory.ExceededException e) {
+        return e.isAlone()
+                ? DatastoreException.resultTooLarge(
+                        Kind.REQUEST_TOO_LARGE,
+                        "the request reads more than the limit of " + e.limitBytes()
+                                + " bytes, and has changed nothing;"
+                                + " read fewer keys at a time, or give the member a larger heap")
+                : DatastoreException.resultTooLarge(
+                        Kind.OVERLOADED,
+                        "other requests hold the " + e.limitBytes()
+                                + " bytes of memory for results, and this one has changed nothing;"
+                                + " retry, or read fewer keys at a time");
     }
 
     static DatastoreException stopped() {

@@ -4,7 +4,10 @@ import io.quorlite.backup.BackupFacts;
 import io.quorlite.backup.BackupFile;
 import io.quorlite.backup.BackupPieces;
 import io.quorlite.backup.EtcdSnapshot;
+import io.quorlite.backup.RestoreOptions;
 import io.quorlite.backup.RestorePlan;
+import io.quorlite.backup.RestoreRevision;
+import io.quorlite.backup.StoreContents;
 import io.quorlite.command.RestoreStep;
 import io.quorlite.datastore.DatastoreException.Kind;
 import io.quorlite.history.StoreFile;
@@ -19,6 +22,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -80,20 +84,20 @@ final class RestoreCalls {
     }
 
     /** @see Datastore#restoreCluster */
-    long restore(Path file, boolean force, LongConsumer sent) throws IOException {
+    long restore(Path file, RestoreOptions options, LongConsumer sent) throws IOException {
         if (!underWay.tryLock()) {
             throw new DatastoreException(Kind.OVERLOADED, "another restore is under way here");
         }
         Path converted = staging.resolve("restore-from-etcd");
         try {
             if (!EtcdSnapshot.isOne(file)) {
-                return restoreBackup(file, force, sent);
+                return restoreBackup(file, options, sent);
             }
             // Now, as the backup made of it takes about as much here before anybody is asked about that.
-            require(plan(new BackupFacts(0, 1, Files.size(file), StoreFile.SCHEMA)), force);
+            require(plan(new BackupFacts(0, 1, Files.size(file), StoreFile.SCHEMA), 0), options);
             Files.deleteIfExists(converted);
             var unused = EtcdSnapshot.toBackup(file, converted);
-            return restoreBackup(converted, force, sent);
+            return restoreBackup(converted, options, sent);
         } finally {
             Files.deleteIfExists(converted);
             underWay.unlock();
@@ -108,11 +112,11 @@ final class RestoreCalls {
         }
     }
 
-    private long restoreBackup(Path file, boolean force, LongConsumer sent) throws IOException {
+    private long restoreBackup(Path file, RestoreOptions options, LongConsumer sent) throws IOException {
         BackupFile.Verified verified = BackupFile.verify(file);
         String sha256 = verified.sha256();
         BackupFacts backup = BackupFile.facts(file);
-        require(plan(backup), force);
+        require(plan(backup, options.bumpRevision()), options);
         if (!verified.backup().databases().isEmpty() && !isAtLeastVersion02()) {
             throw new DatastoreException(
                     Kind.MEMBERSHIP,
@@ -124,8 +128,7 @@ final class RestoreCalls {
         try {
             Staging staged =
                     send(id, new BackupPieces(file, backup.bytes(), sha256, PIECE_BYTES), backup.bytes(), sent);
-            long revision =
-                    BackupFile.firstRevision(backup.revision(), reads.check().join());
+            long revision = firstRevision(backup, reads.check().join(), options.bumpRevision());
             loading = true;
             boolean taken = steps.load(new RestoreStep.Load(id, staged.hash(), revision));
             require(taken || state.revision() >= revision); // the same
@@ -140,13 +143,13 @@ final class RestoreCalls {
     }
 
     /** @see Datastore#planRestore */
-    RestorePlan plan(BackupFacts backup) {
+    RestorePlan plan(BackupFacts backup, long bump) {
         List<String> silent = new ArrayList<>();
         List<String> obstacles = new ArrayList<>();
         try {
             long current = reads.check().join();
-            Map<Long, String> answers =
-                    ask(new RollCall.Question(ThreadLocalRandom.current().nextLong(), backup.bytes(), backup.schema()));
+            Map<Long, String> answers = ask(new RollCall.Question(
+                    ThreadLocalRandom.current().nextLong(), backup.bytes(), backup.schema(), backup.indexBytes()));
             for (Member member : replication.members()) {
                 String answer = answers.get(member.id());
                 if (answer == null) {
@@ -156,32 +159,44 @@ final class RestoreCalls {
                 }
             }
             return new RestorePlan(
-                    BackupFile.firstRevision(backup.revision(), current),
+                    firstRevision(backup, current, bump),
                     current,
                     state.countAtOnce(KeyRange.all()),
                     backup.clusterId() == 0
                             || backup.clusterId() == state.position().clusterId(),
                     silent,
-                    obstacles);
+                    obstacles,
+                    StoreContents.of(state.records().list("")));
         } catch (CompletionException e) {
             throw Refusals.of(e);
         }
     }
 
-    private void require(RestorePlan plan, boolean force) {
+    private static long firstRevision(BackupFacts backup, long current, long bump) {
+        return new RestoreRevision(Instant.now(), bump)
+                .ofRunningCluster(backup.revision(), Instant.ofEpochSecond(backup.createdSeconds()), current);
+    }
+
+    private void require(RestorePlan plan, RestoreOptions options) {
         if (!plan.obstacles().isEmpty()) {
             throw new DatastoreException(Kind.NO_SPACE, String.join("; ", plan.obstacles()) + "; nothing was changed");
         }
-        if (!plan.sameCluster() && !force) {
+        if (!plan.sameCluster() && !options.otherCluster()) {
             throw new DatastoreException(Kind.MEMBERSHIP, "the backup is one of another cluster; nothing was changed");
         }
-        if (!plan.silent().isEmpty() && !force) {
+        if (!plan.silent().isEmpty() && !isAtLeastVersion02()) {
+            throw new DatastoreException(
+                    Kind.MEMBERSHIP,
+                    String.join(", ", plan.silent()) + " does not respond and may run version " + version.current()
+                            + ", which a restore would stop; upgrade and start all members first. Nothing was changed");
+        }
+        if (!plan.silent().isEmpty() && !options.unreachableMembers()) {
             throw new DatastoreException(
                     Kind.MEMBERSHIP,
                     String.join(", ", plan.silent())
                             + " does not answer: it does not run, or its version cannot do this; nothing was changed");
         }
-        if (!force && !isAtLeastVersion02()) {
+        if (!options.beforeFinalize() && !isAtLeastVersion02()) {
             throw new DatastoreException(
                     Kind.MEMBERSHIP,
                     "the cluster could not go back to version " + version.current()

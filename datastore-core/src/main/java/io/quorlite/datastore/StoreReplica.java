@@ -62,6 +62,7 @@ final class StoreReplica implements Replica {
     private final FormerData formerData;
     private final Executor timer;
     private final DiskSpace disk;
+    private final HeapLimits heap;
     private final ApplyCounts counts;
     private final Integrity integrity;
     private final SqlReplicas sql;
@@ -86,7 +87,7 @@ final class StoreReplica implements Replica {
             CompactionSweep sweep,
             FormerData formerData,
             Executor timer,
-            DiskSpace disk,
+            HealthParts health,
             ApplyCounts counts,
             Integrity integrity,
             SqlParts sql,
@@ -104,7 +105,8 @@ final class StoreReplica implements Replica {
         this.sweep = sweep;
         this.formerData = formerData;
         this.timer = timer;
-        this.disk = disk;
+        this.disk = health.disk();
+        this.heap = health.index().heap();
         this.counts = counts;
         this.integrity = integrity;
         this.sql = sql.replicas();
@@ -171,7 +173,8 @@ final class StoreReplica implements Replica {
         Iterator<CommittedEntry> fresh =
                 entries.stream().filter(entry -> entry.index() > known).iterator();
         while (fresh.hasNext()) {
-            ApplyBatch batch = new ApplyBatch(fresh, proposer::isOwn, hub, counts, integrity.trail());
+            ApplyBatch batch =
+                    new ApplyBatch(fresh, proposer::isOwn, hub, counts, integrity.trail(), heap.resultBytes());
             long begunNanos = System.nanoTime();
             state.write(batch);
             counts.batchTook(System.nanoTime() - begunNanos);

@@ -5,6 +5,7 @@ import io.quorlite.bundle.Bundle;
 import io.quorlite.directory.MemberIdentity;
 import io.quorlite.directory.OutvotedMark;
 import io.quorlite.history.CopiedDatabase;
+import io.quorlite.history.IndexSize;
 import io.quorlite.history.Store;
 import io.quorlite.history.StorePosition;
 import io.quorlite.lease.LeaseTable;
@@ -164,6 +165,21 @@ final class StoreState implements AutoCloseable {
         } finally {
             swapping.readLock().unlock();
         }
+    }
+
+    /** Verifies the whole database; see {@link Store#checkIntegrity}. */
+    void checkIntegrity() {
+        var unused = use(store -> {
+            store.checkIntegrity();
+            return true;
+        });
+    }
+
+    /** Returns the estimated heap bytes of the key index and the lease table. */
+    long indexBytes() {
+        Opened now = opened;
+        LeaseTable leases = now.machine.leases();
+        return now.store.indexBytes() + IndexSize.ofLeases(leases.size(), leases.attachedKeys());
     }
 
     /** Writes; one at a time. Anything thrown leaves a batch open, in which nobody can write any more. */

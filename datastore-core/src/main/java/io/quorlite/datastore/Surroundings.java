@@ -15,7 +15,18 @@ import java.util.function.LongSupplier;
  * @param volumes what the disk of the member's directory has room for
  */
 record Surroundings(
-        LongSupplier nanoClock, LongSupplier random, Threads threads, Store.Factory stores, Volume.Finder volumes) {
+        LongSupplier nanoClock,
+        LongSupplier random,
+        Threads threads,
+        Store.Factory stores,
+        Volume.Finder volumes,
+        HeapLimits heap) {
+
+    Surroundings(
+            LongSupplier nanoClock, LongSupplier random, Threads threads, Store.Factory stores, Volume.Finder volumes) {
+        this(nanoClock, random, threads, stores, volumes, HeapLimits.ofThisProcess());
+    }
+
     static final Surroundings REAL = new Surroundings(
             System::nanoTime, new SecureRandom()::nextLong, NodeThreads::start, SqliteStore.FACTORY, Volume::local);
 

@@ -8,6 +8,7 @@ import io.quorlite.members.Alarm;
 import io.quorlite.mvcc.InvalidRequestException;
 import io.quorlite.mvcc.Op;
 import io.quorlite.mvcc.OpResult;
+import io.quorlite.mvcc.ResultMemory;
 import io.quorlite.mvcc.Revision;
 import io.quorlite.mvcc.Txn;
 import io.quorlite.mvcc.TxnResult;
@@ -17,6 +18,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +34,8 @@ final class WritePath {
     private final NamedCommands commands;
     private final LogParts log;
     private final StoreState state;
+    private final ReadPath reads;
+    private final CompactionClaims claims;
     private final CompactionSweep sweep;
     private final DatastoreConfig config;
     private final HealthParts health;
@@ -39,12 +44,16 @@ final class WritePath {
             NamedCommands commands,
             LogParts log,
             StoreState state,
+            ReadPath reads,
             CompactionSweep sweep,
             DatastoreConfig config,
-            HealthParts health) {
+            HealthParts health,
+            LongSupplier nanoClock) {
         this.commands = commands;
         this.log = log;
         this.state = state;
+        this.reads = reads;
+        this.claims = new CompactionClaims(nanoClock);
         this.sweep = sweep;
         this.config = config;
         this.health = health;
@@ -115,23 +124,55 @@ final class WritePath {
                     "it may change " + changes + " keys at once; the limit is " + Revision.SUB_LIMIT
                             + ", so delete smaller ranges");
         }
-        return propose(caller, new Command.Write(txn), outcome -> answer.apply(((Outcome.Written) outcome).result()));
+        Supplier<CompletableFuture<T>> proposal = () ->
+                propose(caller, new Command.Write(txn), outcome -> answer.apply(((Outcome.Written) outcome).result()));
+        return mayExceedResultMemory(txn) ? proposeIfResultFits(txn, caller, proposal) : proposal.get();
+    }
+
+    /** Decides from the index alone. It is false for the single-key transactions of a kube-apiserver. */
+    private boolean mayExceedResultMemory(Txn txn) {
+        long rows = WriteReads.rowsAtMost(txn, state::countAtOnce);
+        long rowBytesMax = Math.min(config.requestBytesMax(), state.size().inUseBytes());
+        return ResultMemory.bytesOf(rows, rows * rowBytesMax)
+                > health.index().heap().resultBytes();
+    }
+
+    /**
+     * Rejects a write before it is committed if its result would be lost. The data can still grow before the write is applied, so the
+     * apply thread enforces the limit as well.
+     */
+    private <T> CompletableFuture<T> proposeIfResultFits(
+            Txn txn, Caller caller, Supplier<CompletableFuture<T>> proposal) {
+        return Refusals.translated(reads.measure(WriteReads.of(txn), caller)
+                .handle((revision, failure) ->
+                        failure instanceof DatastoreException e && (e.isResultTooLarge() || e.kind() == Kind.OVERLOADED)
+                                ? CompletableFuture.<T>failedFuture(e)
+                                : proposal.get()) // applying the write reports any other error, in etcd's order
+                .thenCompose(result -> result));
     }
 
     private <T> CompletableFuture<T> propose(Caller caller, Command command, Function<Outcome, T> answer) {
         long growth = CommandCost.growth(command);
-        DatastoreException refusal = refusal(growth);
+        long indexGrowth = CommandCost.indexGrowth(command);
+        DatastoreException refusal = refusal(growth, indexGrowth);
+        if (refusal != null && refusal.kind() == Kind.NO_SPACE && claims.admit(command)) {
+            refusal = refusal(0, 0);
+        }
         if (refusal != null) {
             return CompletableFuture.failedFuture(refusal);
         }
         CompletableFuture<T> answered = new CompletableFuture<>();
         health.disk().taken(growth);
+        health.index().proposed(indexGrowth);
         commands.propose(caller, command).whenComplete((outcome, failure) -> {
             health.disk().answered(growth);
+            health.index().answered(indexGrowth);
             if (failure != null) {
                 answered.completeExceptionally(Refusals.answer(failure));
             } else if (outcome instanceof Outcome.Refused refused) {
                 answered.completeExceptionally(Refusals.ofMvcc(refused.reason()));
+            } else if (outcome instanceof Outcome.ResultDropped dropped) {
+                answered.completeExceptionally(resultDropped(dropped));
             } else if (outcome instanceof Outcome.Denied denied) {
                 answered.completeExceptionally(denied.reason());
             } else {
@@ -141,7 +182,16 @@ final class WritePath {
         return answered;
     }
 
-    private @Nullable DatastoreException refusal(long growth) {
+    private DatastoreException resultDropped(Outcome.ResultDropped dropped) {
+        return DatastoreException.resultTooLarge(
+                Kind.OUTCOME_UNKNOWN,
+                "the request was committed at revision " + dropped.revision() + " (succeeded=" + dropped.succeeded()
+                        + "), but its result exceeds the limit of "
+                        + health.index().heap().resultBytes()
+                        + " bytes; do not retry it, and read the keys in pages instead");
+    }
+
+    private @Nullable DatastoreException refusal(long growth, long indexGrowth) {
         DatastoreException outOfService = state.outOfService();
         if (outOfService != null) {
             return outOfService;
@@ -162,7 +212,8 @@ final class WritePath {
             return new DatastoreException(
                     Kind.NO_SPACE, "the quota of " + health.quota().bytes() + " bytes is used up");
         }
-        return health.roomRefusal(growth);
+        DatastoreException noHeap = health.index().refusal(indexGrowth);
+        return noHeap != null ? noHeap : health.roomRefusal(growth);
     }
 
     private static <T> CompletableFuture<T> refused(Kind kind, String message) {

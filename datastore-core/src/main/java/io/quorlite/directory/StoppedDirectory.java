@@ -1,10 +1,14 @@
 package io.quorlite.directory;
 
 import io.quorlite.history.SqliteStore;
+import io.quorlite.history.StoreFile;
 import io.quorlite.history.StorePosition;
 import io.quorlite.raft.StoppedMember;
+import io.quorlite.system.SystemRecord;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The directory of a member that does not run: the one door for all that is done to such a directory. While it is open
@@ -93,6 +97,11 @@ public final class StoppedDirectory implements AutoCloseable {
     public long revision() throws IOException {
         StorePosition applied = SqliteStore.position(data.database());
         return applied == null ? 0 : applied.revision();
+    }
+
+    /** Returns the system records that the member has applied, or null if they cannot be read. */
+    public @Nullable List<SystemRecord> records() throws IOException {
+        return StoreFile.recordsOfStopped(data.database());
     }
 
     /**

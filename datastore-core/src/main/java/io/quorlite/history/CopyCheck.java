@@ -37,19 +37,28 @@ final class CopyCheck {
     static CopiedDatabase verify(Path copy, Pace pace) throws IOException {
         CopiedDatabase numbers = numbers(copy);
         try (Connection connection = DatabaseCopies.open(copy, pace)) {
-            RecordSum sum = new RecordSum();
-            new RowReader(connection).history(0, Revision.lastOf(Revision.MAIN_MAX), row -> {
-                row.withValue();
-                sum.add(row.checksum());
-                return true;
-            });
-            SqliteLeases.load(connection, sum);
-            SqliteRecords.load(connection, sum);
-            sum.verify(MetaTable.read(connection));
-            DatabaseCopies.checkTrees(connection);
+            verify(connection);
         } catch (SQLException e) {
             throw StorageException.of("verifying the copy " + copy, e);
         }
         return numbers;
+    }
+
+    /**
+     * Verifies every record, the record count and the b-trees. The caller keeps the database from changing, or holds a read transaction.
+     *
+     * @throws CorruptDatabaseException if a check fails
+     */
+    static void verify(Connection connection) throws SQLException {
+        RecordSum sum = new RecordSum();
+        new RowReader(connection).history(0, Revision.lastOf(Revision.MAIN_MAX), row -> {
+            row.withValue();
+            sum.add(row.checksum());
+            return true;
+        });
+        SqliteLeases.load(connection, sum);
+        SqliteRecords.load(connection, sum);
+        sum.verify(MetaTable.read(connection));
+        DatabaseCopies.checkTrees(connection);
     }
 }

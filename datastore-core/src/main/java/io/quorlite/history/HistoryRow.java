@@ -4,6 +4,7 @@ import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyValue;
 import io.quorlite.mvcc.Revision;
 import io.quorlite.sqlite.CorruptDatabaseException;
+import io.quorlite.sqlite.MissingRowException;
 import io.quorlite.sqlite.StorageException;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -97,8 +98,8 @@ final class HistoryRow {
                 "history row " + Revision.mainOf(packed) + "." + Revision.subOf(packed) + " fails its checksum");
     }
 
-    static CorruptDatabaseException missing(long packed) {
-        return new CorruptDatabaseException(
+    static MissingRowException missing(long packed) {
+        return new MissingRowException(
                 "history row " + Revision.mainOf(packed) + "." + Revision.subOf(packed) + " is missing");
     }
 }

@@ -11,7 +11,7 @@ interface HistoryRows {
     @Nullable KeyValue row(Bytes key, long packed, boolean withValue);
 
     /**
-     * Fetches {@code wanted} into {@code found}, in the same order; a row that does not exist is left null there.
+     * Fetches {@code wanted} into {@code found}, in the same order; a row is left null if it does not exist, or if the rows before it were large.
      * {@code found} has room for {@link RowReader#FETCH_MAX}.
      */
     void rows(List<RowReader.Location> wanted, boolean withValues, @Nullable KeyValue[] found);

@@ -7,6 +7,8 @@ import io.quorlite.sqlite.CorruptDatabaseException;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.sqlite.SQLiteConnection;
 
 /**
@@ -14,8 +16,15 @@ import org.sqlite.SQLiteConnection;
  * rows fit together. For one use.
  */
 final class IndexLoader {
+    private static final Logger log = LoggerFactory.getLogger(IndexLoader.class);
+
+    /** The share of the maximum heap from which loading may run out of memory. */
+    private static final double RISKY_HEAP_SHARE = 0.4;
+
     private final Meta meta;
     private final IndexBuilder index = new IndexBuilder();
+    private long bytesUntilWarning =
+            (long) (RISKY_HEAP_SHARE * Runtime.getRuntime().maxMemory());
     private final SortedMap<Bytes, Long> attachments = new TreeMap<>();
 
     IndexLoader(Meta meta) {
@@ -43,6 +52,7 @@ final class IndexLoader {
         }
         boolean tombstone = version == 0;
         KeyState before = index.append(key, packed, tombstone, createRevision, version);
+        warnIfLarge(before == null ? IndexSize.of(1, key.length(), 1) : IndexSize.of(0, 0, 1));
         boolean sound = tombstone ? createRevision == 0 && lease == 0 : follows(main, createRevision, version, before);
         if (!sound) {
             throw new CorruptDatabaseException(
@@ -53,6 +63,19 @@ final class IndexLoader {
         } else if (!attachments.isEmpty()) {
             attachments.remove(key);
         }
+    }
+
+    /** Leaves an explanation in the log, because the JVM gives none when it exits for lack of memory. */
+    private void warnIfLarge(long moreBytes) {
+        if (bytesUntilWarning > 0 && moreBytes >= bytesUntilWarning) {
+            log.warn(
+                    "the key index of {} records may not fit in the heap of {} MiB; if the process runs out of memory, start it with a"
+                            + " heap of {} MiB or more",
+                    meta.records(),
+                    Runtime.getRuntime().maxMemory() >> 20,
+                    Math.max(Runtime.getRuntime().maxMemory() >> 19, meta.records() >> 11));
+        }
+        bytesUntilWarning -= moreBytes;
     }
 
     /** Whether the version fits to the one before it. What a compaction at or above it took cannot be checked. */

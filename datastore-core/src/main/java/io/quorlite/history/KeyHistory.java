@@ -71,6 +71,11 @@ final class KeyHistory {
         return newest > 0 ? new KeyState(createRevision, Revision.mainOf(newest), version) : null;
     }
 
+    /** Returns the number of versions. Writer only. */
+    int size() {
+        return (int) versions[0];
+    }
+
     /** The newest entry. Writer only; there is one. */
     long newest() {
         long[] array = versions;

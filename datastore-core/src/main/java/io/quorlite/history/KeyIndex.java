@@ -6,6 +6,7 @@ import io.quorlite.mvcc.KeyState;
 import io.quorlite.mvcc.Revision;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
@@ -32,9 +33,35 @@ final class KeyIndex {
 
     private @Nullable KeyHistory foundHistory;
 
+    /** The estimated size, see {@link IndexSize}. Only the writer changes it. */
+    private final AtomicLong heapBytes = new AtomicLong();
+
     /** One of {@code chunks}, in key order: one that is empty, or any number that are not. */
     KeyIndex(List<KeyChunk> chunks) {
         directory = directory(chunks);
+        for (KeyChunk chunk : chunks) {
+            long versions = 0;
+            for (KeyHistory history : chunk.histories()) {
+                versions += history.size();
+            }
+            grow(keyBytes(chunk) + IndexSize.of(0, 0, versions));
+        }
+    }
+
+    long heapBytes() {
+        return heapBytes.get();
+    }
+
+    private void grow(long bytes) {
+        heapBytes.setRelease(heapBytes.getPlain() + bytes);
+    }
+
+    private static long keyBytes(KeyChunk chunk) {
+        long lengths = 0;
+        for (Bytes key : chunk.keys()) {
+            lengths += key.length();
+        }
+        return IndexSize.of(chunk.size(), lengths, 0);
     }
 
     /** Lets go of all, for another index that takes its place while somebody still knows this one. */
@@ -42,6 +69,7 @@ final class KeyIndex {
         foundKey = null;
         foundHistory = null;
         directory = directory(List.of(KeyChunk.EMPTY));
+        heapBytes.set(0);
     }
 
     /** The largest packed revision that belongs to {@code main} or one before it. */
@@ -51,6 +79,7 @@ final class KeyIndex {
 
     /** Adds a version; returns its key's history. Writer only; {@code packed} is above all before. */
     KeyHistory append(Bytes key, long packed, boolean tombstone, long createRevision, long version) {
+        grow(IndexSize.of(0, 0, 1));
         KeyHistory found = found(key);
         if (found != null && !tombstone && found.newest() > 0) {
             // It lives and goes on living, so that its chunk stays as it is.
@@ -76,6 +105,7 @@ final class KeyIndex {
             long version) {
         // Filled before it goes into the map, so that no reader finds a history without versions.
         KeyHistory created = new KeyHistory();
+        grow(IndexSize.of(1, key.length(), 0));
         created.append(packed, tombstone, createRevision, version);
         insert(chunks, number, at, key, created, !tombstone, packed);
         return created;
@@ -252,8 +282,14 @@ final class KeyIndex {
         Bytes stopped = null;
         for (; number < chunks.length() && visited < keysMax; number++) {
             KeyChunk chunk = chunks.get(number);
-            KeyChunk rest = chunk.compacted(compacted, dropped);
-            shrunk |= rest != chunk;
+            KeyChunk rest = chunk.compacted(compacted, packed -> {
+                grow(-IndexSize.of(0, 0, 1));
+                dropped.accept(packed);
+            });
+            if (rest != chunk) {
+                shrunk = true;
+                grow(keyBytes(rest) - keyBytes(chunk));
+            }
             kept.add(rest);
             visited += chunk.size();
             stopped = chunk.size() == 0 ? stopped : chunk.keys()[chunk.size() - 1];

@@ -107,7 +107,7 @@ final class KeyReads {
             @Nullable KeyValue[] fetched) {
         from.rows(wanted, true, fetched);
         for (int i = 0; i < wanted.size(); i++) {
-            KeyValue kv = fetched[i]; // null: asked for twice, or a compaction took it
+            KeyValue kv = fetched[i]; // null: requested twice, compacted, or after large rows
             if (kv != null) {
                 hot.keepFetched(histories.get(i), wanted.get(i).packed(), kv);
             }
@@ -188,7 +188,10 @@ final class KeyReads {
             }
             rows.rows(wanted, values, fetched);
             for (int i = 0; i < wanted.size(); i++) {
-                KeyValue kv = require(fetched[i], wanted.get(i).packed(), revision);
+                RowReader.Location at = wanted.get(i);
+                KeyValue row = fetched[i];
+                KeyValue kv =
+                        require(row != null ? row : rows.row(at.key(), at.packed(), values), at.packed(), revision);
                 if (values && roomBytes > 0) {
                     hot.keepFetched(histories.get(i), wanted.get(i).packed(), kv);
                     roomBytes -= kv.valueLength();

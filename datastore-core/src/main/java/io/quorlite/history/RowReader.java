@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * statements close with the connection.
  */
 final class RowReader implements HistoryRows {
+    /** After this many bytes of values, a query leaves its remaining rows to be fetched one by one. */
+    private static final long FETCH_BYTES_MAX = 1 << 20;
+
     /** How many rows one query fetches by their revisions. A query costs as much as some rows; values may be large. */
     static final int FETCH_MAX = 32;
 
@@ -66,10 +69,13 @@ final class RowReader implements HistoryRows {
                         i + 1, wanted.get(Math.min(i, wanted.size() - 1)).packed());
             }
             try (ResultSet row = byRevisions.executeQuery()) {
-                while (row.next()) {
+                long bytes = 0;
+                while (bytes < FETCH_BYTES_MAX && row.next()) {
                     int at = indexOf(row.getLong(6), wanted);
                     Location location = wanted.get(at);
-                    found[at] = row(row, location.key(), location.packed(), withValues);
+                    KeyValue kv = row(row, location.key(), location.packed(), withValues);
+                    found[at] = kv;
+                    bytes += kv.valueLength();
                 }
             }
         } catch (SQLException e) {

@@ -23,6 +23,7 @@ import io.quorlite.system.SystemRecord;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.SortedMap;
@@ -516,6 +517,20 @@ public final class SqliteStore implements Store {
             return true;
         });
         return seen[0] < rowsMax && seen[1] < bytesMax ? 0 : seen[2] + 1;
+    }
+
+    @Override
+    public void checkIntegrity() {
+        try (Connection snapshot = database.openSnapshot()) {
+            CopyCheck.verify(snapshot);
+        } catch (SQLException e) {
+            throw StorageException.of("checking the database", e);
+        }
+    }
+
+    @Override
+    public long indexBytes() {
+        return index.heapBytes();
     }
 
     private static void requireReadable(long revision, StorePosition position) {

@@ -247,6 +247,18 @@ public interface Store extends LeaseStore, SystemStore, StagingStore, AutoClosea
         return 0;
     }
 
+    /**
+     * Verifies all saved records and that none is missing, while writes continue. Takes time in proportion to the database's size.
+     *
+     * @throws io.quorlite.sqlite.CorruptDatabaseException if a check fails
+     */
+    default void checkIntegrity() {}
+
+    /** Returns the estimated heap bytes of the key index. Any thread. */
+    default long indexBytes() {
+        return 0;
+    }
+
     /** The size as of the last commit. */
     DatabaseSize size();
 

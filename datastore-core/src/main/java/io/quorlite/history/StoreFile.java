@@ -6,6 +6,7 @@ import io.quorlite.sqlite.DatabaseCopies;
 import io.quorlite.sqlite.DatabaseFiles;
 import io.quorlite.sqlite.Pace;
 import io.quorlite.sqlite.SqliteDatabase;
+import io.quorlite.sqlite.StoppedDatabase;
 import io.quorlite.sqlite.StorageException;
 import io.quorlite.system.DatabaseBackup;
 import io.quorlite.system.SystemRecord;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** The file of a store that no member has open, made into a backup and back. Stateless. */
 public final class StoreFile {
@@ -79,6 +81,20 @@ public final class StoreFile {
             Schema.check(connection);
         } catch (SQLException e) {
             throw StorageException.of("taking back what was half done in " + copy, e);
+        }
+    }
+
+    /**
+     * Records that authentication is off, if it was never configured. A backup without any such record leaves a cluster's users in place,
+     * so it could not undo a restore that turned authentication on.
+     */
+    public static void recordAuthState(Path copy) {
+        try (Connection connection = DatabaseCopies.openDurably(copy)) {
+            connection.setAutoCommit(false);
+            addRecords(connection, AuthBackup.missingState(SqliteRecords.load(connection, new RecordSum())));
+            connection.commit();
+        } catch (SQLException e) {
+            throw StorageException.of("recording the authentication state in " + copy, e);
         }
     }
 
@@ -239,6 +255,11 @@ public final class StoreFile {
         try (StoreFileReader reader = StoreFileReader.open(file)) {
             return reader.records();
         }
+    }
+
+    /** Returns the system records of a stopped member, or null if they cannot be read without changing its database. */
+    public static @Nullable List<SystemRecord> recordsOfStopped(Path file) throws IOException {
+        return StoppedDatabase.ask(file, connection -> SqliteRecords.load(connection, new RecordSum()));
     }
 
     /** How far a store is whose file nobody has open. */

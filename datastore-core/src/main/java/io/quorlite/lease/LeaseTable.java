@@ -51,6 +51,15 @@ public final class LeaseTable implements LeaseAttachments {
         return entry == null ? null : entry.lease;
     }
 
+    public synchronized int size() {
+        return granted.size();
+    }
+
+    /** Returns the number of keys that are attached to a lease. */
+    public synchronized int attachedKeys() {
+        return leaseByKey.size();
+    }
+
     /** All leases, by id. */
     public synchronized List<Lease> all() {
         List<Lease> leases = new ArrayList<>(granted.size());

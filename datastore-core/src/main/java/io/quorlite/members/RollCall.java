@@ -36,15 +36,20 @@ public final class RollCall {
      * @param number another one for each call
      * @param bytes how long the backup is
      * @param schema the version of its tables
+     * @param indexBytes the heap that its key index takes; 0 if release 0.2 asks, which also ignores this number
      */
-    public record Question(long number, long bytes, long schema) {
+    public record Question(long number, long bytes, long schema, long indexBytes) {
         private String text() {
-            return number + " " + bytes + " " + schema;
+            return number + " " + bytes + " " + schema + " " + indexBytes;
         }
 
         private static Question of(String text) {
             String[] parts = text.split(" ");
-            return new Question(Long.parseLong(parts[0]), Long.parseLong(parts[1]), Long.parseLong(parts[2]));
+            return new Question(
+                    Long.parseLong(parts[0]),
+                    Long.parseLong(parts[1]),
+                    Long.parseLong(parts[2]),
+                    parts.length > 3 ? Long.parseLong(parts[3]) : 0);
         }
     }
 

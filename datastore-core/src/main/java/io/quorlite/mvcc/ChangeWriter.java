@@ -34,24 +34,46 @@ final class ChangeWriter {
         return events;
     }
 
-    OpResult.Put put(Op.Put op) {
-        KeyValue before =
-                op.prevKv() || op.ignoreValue() || op.ignoreLease() ? keys.get(op.key(), KeySpace.LATEST) : null;
+    OpResult.Put put(Op.Put op, ResultMemory.Budget budget) {
+        boolean prevKv = op.prevKv() && !budget.isDiscarded();
+        KeyValue before = prevKv || op.ignoreValue() || op.ignoreLease() ? keys.get(op.key(), KeySpace.LATEST) : null;
         Bytes value = op.ignoreValue() ? existing(before, op).value() : op.value();
         long lease = op.ignoreLease() ? existing(before, op).lease() : op.lease();
         KeyState state = keys.latest(op.key());
         Revision revision = nextRevision();
         append(revision, put(op.key(), value, lease, state, revision.main()));
         moveLease(op.key(), state == null ? 0 : leases.leaseOf(op.key()), lease);
-        return new OpResult.Put(revision.main(), op.prevKv() ? before : null);
+        return new OpResult.Put(revision.main(), prevKv && before != null && fits(before, budget) ? before : null);
     }
 
-    OpResult.DeleteRange delete(Op.DeleteRange op) {
-        List<KeyValue> doomed = aliveIn(op.keys(), op.prevKv());
-        for (KeyValue kv : doomed) {
-            delete(kv.key());
+    OpResult.DeleteRange delete(Op.DeleteRange op, ResultMemory.Budget budget) {
+        KeyRange range = op.keys();
+        if (range.single() && keys.latest(range.from()) == null) {
+            return new OpResult.DeleteRange(revision(), 0, List.of()); // the index knows without a database read
         }
-        return new OpResult.DeleteRange(revision(), doomed.size(), op.prevKv() ? doomed : List.of());
+        boolean prevKv = op.prevKv() && !budget.isDiscarded();
+        List<Bytes> doomed = new ArrayList<>(1);
+        List<KeyValue> previous = new ArrayList<>(0);
+        keys.scan(range, KeySpace.LATEST, prevKv, kv -> {
+            doomed.add(kv.key());
+            if (prevKv && fits(kv, budget)) {
+                previous.add(kv);
+            }
+            return true;
+        });
+        doomed.forEach(this::delete);
+        return new OpResult.DeleteRange(revision(), doomed.size(), previous);
+    }
+
+    private static boolean fits(KeyValue kv, ResultMemory.Budget budget) {
+        try {
+            if (!budget.isDiscarded()) {
+                budget.take(kv);
+            }
+            return !budget.isDiscarded();
+        } catch (ResultMemory.ExceededException e) {
+            return false;
+        }
     }
 
     /** Deletes a key that is alive. */
@@ -79,15 +101,6 @@ final class ChangeWriter {
         return state == null
                 ? new KeyValue(key, value, main, main, 1, lease)
                 : new KeyValue(key, value, state.createRevision(), main, state.version() + 1, lease);
-    }
-
-    private List<KeyValue> aliveIn(KeyRange range, boolean values) {
-        List<KeyValue> found = new ArrayList<>(1);
-        if (range.single() && keys.latest(range.from()) == null) {
-            return found; // the index in memory knows; no read of the database
-        }
-        keys.scan(range, KeySpace.LATEST, values, found::add);
-        return found;
     }
 
     private Revision nextRevision() {

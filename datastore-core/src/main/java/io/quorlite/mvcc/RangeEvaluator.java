@@ -18,25 +18,48 @@ public final class RangeEvaluator {
      *     {@link MvccException.Kind#COMPACTED} for one below the compacted revision
      */
     public static RangeResult range(KeySpace keys, Op.Range op, long current) {
-        return range(keys, op, current, current, RangeResult.sink());
+        return range(keys, op, current, current, ResultMemory.unlimited());
     }
 
-    /** The same, giving the rows to {@code sink}. */
+    /** Reads as of {@code current} and passes the rows to {@code sink}. */
     public static <T> T range(KeySpace keys, Op.Range op, long current, RangeSink<T> sink) {
-        return range(keys, op, current, current, sink);
+        return range(keys, op, current, sink, ResultMemory.unlimited());
     }
 
     /**
-     * Reads as of {@code current}, for a writer or a reader.
+     * Reads as of {@code current} and passes the rows to {@code sink}, which limits its own memory.
      *
-     * @param newest the revision that stands for the newest state; {@link KeySpace#LATEST} inside a
-     *     transaction, which sees its own changes
+     * @param budget limits the rows that are held for sorting or filtering
      */
-    static RangeResult range(KeySpace keys, Op.Range op, long current, long newest) {
-        return range(keys, op, current, newest, RangeResult.sink());
+    public static <T> T range(KeySpace keys, Op.Range op, long current, RangeSink<T> sink, ResultMemory.Budget budget) {
+        return range(keys, op, current, current, sink, budget);
     }
 
-    private static <T> T range(KeySpace keys, Op.Range op, long current, long newest, RangeSink<T> sink) {
+    /**
+     * Reads as of {@code current} for a transaction, and charges the result's rows to {@code budget}.
+     *
+     * @param newest the revision that stands for the newest state; {@link KeySpace#LATEST} in a write, which sees its own changes
+     */
+    static RangeResult range(KeySpace keys, Op.Range op, long current, long newest, ResultMemory.Budget budget) {
+        RangeSink<RangeResult> rows = RangeResult.sink();
+        return range(keys, op, current, newest, comesInOrder(op) ? new Charged<>(rows, budget) : rows, budget);
+    }
+
+    private record Charged<T>(RangeSink<T> sink, ResultMemory.Budget budget) implements RangeSink<T> {
+        @Override
+        public void row(RowView row) {
+            budget.take(row);
+            sink.row(row);
+        }
+
+        @Override
+        public T end(long revision, long count, boolean more) {
+            return sink.end(revision, count, more);
+        }
+    }
+
+    private static <T> T range(
+            KeySpace keys, Op.Range op, long current, long newest, RangeSink<T> sink, ResultMemory.Budget budget) {
         if (op.revision() > current) {
             throw futureRevision(op.revision(), current);
         }
@@ -48,7 +71,7 @@ public final class RangeEvaluator {
         if (op.countOnly()) {
             return sink.end(current, keys.count(op.keys(), at), false);
         }
-        return comesInOrder(op) ? stream(keys, op, current, at, sink) : arrange(keys, op, current, at, sink);
+        return comesInOrder(op) ? stream(keys, op, current, at, sink) : arrange(keys, op, current, at, sink, budget);
     }
 
     /** Whether the answer has the rows as a scan gives them, so that none needs to be kept. */
@@ -99,23 +122,27 @@ public final class RangeEvaluator {
                 MvccException.Kind.COMPACTED, "revision " + asked + " is below the compacted revision " + compacted);
     }
 
-    private static <T> T arrange(KeySpace keys, Op.Range op, long current, long at, RangeSink<T> sink) {
+    private static <T> T arrange(
+            KeySpace keys, Op.Range op, long current, long at, RangeSink<T> sink, ResultMemory.Budget budget) {
         // A limit stops the scan only while rows leave it as the client gets them, in order and number.
         // One row more than asked for tells whether there are more.
         long scanMax = op.limit() > 0 && limitStopsScan(op) ? op.limit() : Long.MAX_VALUE;
         boolean values = !op.keysOnly() || op.sortTarget() == Op.SortTarget.VALUE;
         List<KeyValue> rows = new ArrayList<>();
+        long[] scanned = {0};
         keys.scan(op.keys(), at, values, kv -> {
-            rows.add(kv);
-            return rows.size() <= scanMax;
+            if (isWithinBounds(kv, op)) {
+                budget.take(kv);
+                rows.add(kv);
+                if (op.limit() > 0 && rows.size() / 2 > op.limit()) {
+                    keepFirst(rows, op, op.limit() + 1, budget);
+                }
+            }
+            return ++scanned[0] <= scanMax;
         });
-        long count = rows.size() > scanMax ? keys.count(op.keys(), at) : rows.size();
-        filter(rows, op);
-        sort(rows, op);
+        long count = scanned[0] > scanMax ? keys.count(op.keys(), at) : scanned[0];
         boolean more = op.limit() > 0 && rows.size() > op.limit();
-        if (more) {
-            rows.subList((int) op.limit(), rows.size()).clear();
-        }
+        keepFirst(rows, op, more ? op.limit() : rows.size(), budget);
         for (KeyValue kv : rows) {
             sink.row(op.keysOnly() ? kv.withoutValue() : kv);
         }
@@ -139,11 +166,17 @@ public final class RangeEvaluator {
                 || op.maxCreateRevision() != 0;
     }
 
-    private static void filter(List<KeyValue> rows, Op.Range op) {
-        if (hasBounds(op)) {
-            rows.removeIf(kv -> isOutside(kv.modRevision(), op.minModRevision(), op.maxModRevision())
-                    || isOutside(kv.createRevision(), op.minCreateRevision(), op.maxCreateRevision()));
-        }
+    private static boolean isWithinBounds(KeyValue kv, Op.Range op) {
+        return !isOutside(kv.modRevision(), op.minModRevision(), op.maxModRevision())
+                && !isOutside(kv.createRevision(), op.minCreateRevision(), op.maxCreateRevision());
+    }
+
+    /** Sorts the rows and drops all but the first {@code count}. */
+    private static void keepFirst(List<KeyValue> rows, Op.Range op, long count, ResultMemory.Budget budget) {
+        sort(rows, op);
+        List<KeyValue> dropped = rows.subList((int) count, rows.size());
+        dropped.forEach(budget::release);
+        dropped.clear();
     }
 
     private static boolean isOutside(long revision, long min, long max) {

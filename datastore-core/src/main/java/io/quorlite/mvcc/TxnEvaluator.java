@@ -36,13 +36,22 @@ public final class TxnEvaluator {
      * @throws MvccException if it is refused; then nothing has changed
      */
     public AppliedTxn apply(Txn txn) {
+        return apply(txn, ResultMemory.unlimited());
+    }
+
+    /**
+     * Applies a transaction. The budget never affects the changes: once it is discarded, the remaining results have no rows.
+     *
+     * @throws MvccException if the transaction is rejected; nothing has changed then
+     */
+    public AppliedTxn apply(Txn txn, ResultMemory.Budget budget) {
         TxnPath path = TxnPath.decide(txn, new CompareEvaluator(keys, KeySpace.LATEST, leases));
         TxnChecks checks = new TxnChecks(keys, path, keys.currentRevision());
         checks.checkPuts(txn, leases);
         checks.checkRanges(txn);
         path.rewind();
         ChangeWriter changes = new ChangeWriter(keys, leases, subLimit);
-        TxnResult result = write(txn, path, changes);
+        TxnResult result = write(txn, path, changes, budget);
         changes.complete();
         return new AppliedTxn(
                 new TxnResult(changes.revision(), result.succeeded(), result.results()), changes.events());
@@ -69,6 +78,15 @@ public final class TxnEvaluator {
      *     itself was compacted away meanwhile
      */
     public static TxnResult read(KeySpace keys, Txn txn, long current) {
+        return read(keys, txn, current, ResultMemory.unlimited());
+    }
+
+    /**
+     * Evaluates a read-only transaction as of {@code current}.
+     *
+     * @throws ResultMemory.ExceededException if the result exceeds {@code budget}
+     */
+    public static TxnResult read(KeySpace keys, Txn txn, long current, ResultMemory.Budget budget) {
         if (!txn.isReadOnly()) {
             throw new IllegalArgumentException("not a read-only transaction");
         }
@@ -78,45 +96,54 @@ public final class TxnEvaluator {
         TxnPath path = TxnPath.decide(txn, new CompareEvaluator(keys, current, null));
         new TxnChecks(keys, path, current).checkRanges(txn);
         path.rewind();
-        TxnResult result = read(keys, txn, path, current);
+        TxnResult result = read(keys, txn, path, current, budget);
         return new TxnResult(current, result.succeeded(), result.results());
     }
 
-    private TxnResult write(Txn txn, TxnPath path, ChangeWriter changes) {
+    private TxnResult write(Txn txn, TxnPath path, ChangeWriter changes, ResultMemory.Budget budget) {
         boolean succeeded = path.nextSucceeded();
         List<Op> ops = TxnPath.branch(txn, succeeded);
         List<OpResult> results = new ArrayList<>(ops.size());
         for (Op op : ops) {
-            results.add(write(op, path, changes));
+            results.add(write(op, path, changes, budget));
         }
         return new TxnResult(NESTED_HEADER_REVISION, succeeded, results);
     }
 
-    private OpResult write(Op op, TxnPath path, ChangeWriter changes) {
+    private OpResult write(Op op, TxnPath path, ChangeWriter changes, ResultMemory.Budget budget) {
         if (op instanceof Op.Put put) {
-            return changes.put(put);
+            return changes.put(put, budget);
         }
         if (op instanceof Op.DeleteRange delete) {
-            return changes.delete(delete);
+            return changes.delete(delete, budget);
         }
         if (op instanceof Op.Range range) {
-            return new OpResult.Range(RangeEvaluator.range(keys, range, changes.revision(), KeySpace.LATEST));
+            return new OpResult.Range(range(range, changes.revision(), budget));
         }
         if (op instanceof Op.Nested nested) {
-            return new OpResult.Nested(write(nested.txn(), path, changes));
+            return new OpResult.Nested(write(nested.txn(), path, changes, budget));
         }
         throw new AssertionError(op);
     }
 
-    private static TxnResult read(KeySpace keys, Txn txn, TxnPath path, long current) {
+    private RangeResult range(Op.Range range, long revision, ResultMemory.Budget budget) {
+        RangeResult empty = new RangeResult(revision, List.of(), 0, false);
+        try {
+            return budget.isDiscarded() ? empty : RangeEvaluator.range(keys, range, revision, KeySpace.LATEST, budget);
+        } catch (ResultMemory.ExceededException e) {
+            return empty;
+        }
+    }
+
+    private static TxnResult read(KeySpace keys, Txn txn, TxnPath path, long current, ResultMemory.Budget budget) {
         boolean succeeded = path.nextSucceeded();
         List<Op> ops = TxnPath.branch(txn, succeeded);
         List<OpResult> results = new ArrayList<>(ops.size());
         for (Op op : ops) {
             if (op instanceof Op.Range range) {
-                results.add(new OpResult.Range(RangeEvaluator.range(keys, range, current)));
+                results.add(new OpResult.Range(RangeEvaluator.range(keys, range, current, current, budget)));
             } else if (op instanceof Op.Nested nested) {
-                results.add(new OpResult.Nested(read(keys, nested.txn(), path, current)));
+                results.add(new OpResult.Nested(read(keys, nested.txn(), path, current, budget)));
             } else {
                 throw new AssertionError(op);
             }

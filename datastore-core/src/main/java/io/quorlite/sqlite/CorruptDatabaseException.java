@@ -4,7 +4,7 @@ package io.quorlite.sqlite;
  * Stored data failed its checksum or contradicts itself. Nothing of it may be served: the node stops
  * and is rebuilt from its peers.
  */
-public final class CorruptDatabaseException extends StorageException {
+public sealed class CorruptDatabaseException extends StorageException permits MissingRowException {
     private static final long serialVersionUID = 1;
 
     public CorruptDatabaseException(String message) {

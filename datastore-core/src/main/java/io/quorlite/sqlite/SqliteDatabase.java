@@ -206,6 +206,18 @@ public final class SqliteDatabase<R> implements AutoCloseable {
         }
     }
 
+    /** Opens a read-only connection inside a transaction, so that all its queries see one snapshot. The caller closes it. */
+    public Connection openSnapshot() throws SQLException {
+        SQLiteConnection connection = connectReader();
+        try {
+            connection.setAutoCommit(false);
+            return connection;
+        } catch (SQLException e) {
+            connection.close();
+            throw e;
+        }
+    }
+
     /** Writes a consistent, synced copy to {@code target}, which does not exist, while writes go on. */
     public void copyTo(Path target) throws IOException {
         try (SQLiteConnection source = connectReader()) {

@@ -12,6 +12,7 @@ import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyEvent;
 import io.quorlite.mvcc.KeySpace;
 import io.quorlite.mvcc.MvccException;
+import io.quorlite.mvcc.ResultMemory;
 import io.quorlite.mvcc.Txn;
 import io.quorlite.mvcc.TxnEvaluator;
 import io.quorlite.system.SystemRecord;
@@ -82,8 +83,12 @@ public final class KvStateMachine {
 
     /** Applies a command. A refusal is an outcome; anything thrown means that the state is not to be trusted. */
     public Outcome apply(Command command) {
+        return apply(command, ResultMemory.unlimited());
+    }
+
+    private Outcome apply(Command command, ResultMemory.Budget budget) {
         try {
-            return dispatch(access.allowed(command));
+            return dispatch(access.allowed(command), budget);
         } catch (AuthException denied) {
             return new Outcome.Denied(denied);
         } catch (MvccException refused) {
@@ -93,16 +98,21 @@ public final class KvStateMachine {
 
     /** The same for a command in an entry of {@code term}, which it may be bound to. */
     public Outcome apply(Command command, long term) {
+        return apply(command, term, ResultMemory.unlimited());
+    }
+
+    /** Applies a command of an entry of {@code term}. The budget limits the rows in the outcome, and has no effect on the state. */
+    public Outcome apply(Command command, long term, ResultMemory.Budget budget) {
         if (command instanceof Command.InTerm bound) {
-            return bound.term() == term ? applyOwn(bound.command()) : new Outcome.Overtaken();
+            return bound.term() == term ? applyOwn(bound.command(), budget) : new Outcome.Overtaken();
         }
-        return apply(command);
+        return apply(command, budget);
     }
 
     /** What a leader decided is nobody's wish. */
-    private Outcome applyOwn(Command command) {
+    private Outcome applyOwn(Command command, ResultMemory.Budget budget) {
         try {
-            return dispatch(command);
+            return dispatch(command, budget);
         } catch (MvccException refused) {
             return new Outcome.Refused(refused);
         }
@@ -151,9 +161,9 @@ public final class KvStateMachine {
         return hash.value();
     }
 
-    private Outcome dispatch(Command command) {
+    private Outcome dispatch(Command command, ResultMemory.Budget budget) {
         if (command instanceof Command.Write write) {
-            return write(write.txn());
+            return write(write.txn(), budget);
         }
         if (command instanceof Command.LeaseGrant grant) {
             return grant(grant);
@@ -182,8 +192,8 @@ public final class KvStateMachine {
         throw new AssertionError(command);
     }
 
-    private Outcome write(Txn txn) {
-        AppliedTxn applied = evaluator.apply(txn);
+    private Outcome write(Txn txn, ResultMemory.Budget budget) {
+        AppliedTxn applied = evaluator.apply(txn, budget);
         hash.events(applied.events());
         return new Outcome.Written(applied.result(), applied.events());
     }

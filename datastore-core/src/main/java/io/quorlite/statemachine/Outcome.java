@@ -10,9 +10,10 @@ import io.quorlite.mvcc.MvccException;
 import io.quorlite.mvcc.TxnResult;
 import java.util.List;
 
-/** What a command did; the same on every replica. */
+/** The effect of a command. All replicas have the same outcome, except that only the proposer's has rows in its results. */
 public sealed interface Outcome
         permits Outcome.Written,
+                Outcome.ResultDropped,
                 Outcome.LeaseGranted,
                 Outcome.LeaseRevoked,
                 Outcome.LeasesCheckpointed,
@@ -33,6 +34,9 @@ public sealed interface Outcome
 
     /** A transaction was applied, whichever branch it took. */
     record Written(TxnResult result, @Override List<KeyEvent> events) implements Outcome {}
+
+    /** A transaction was applied, but its result did not fit in the proposer's memory. Replaces {@link Written} for the waiting client. */
+    record ResultDropped(long revision, boolean succeeded) implements Outcome {}
 
     record LeaseGranted(Lease lease) implements Outcome {}
 

@@ -24,8 +24,12 @@ record CatchUpRound(List<Watcher> watchers, long through) {
      * @param events for each watcher that has any
      * @param through the last main revision covered
      * @param compactRevision as of after the read; what is below may be incomplete
+     * @param previousExceeded whether events of revision {@code through} lack previous versions, which exceeded their limit
      */
-    record Outcome(Map<Watcher, List<WatchEvent>> events, long through, long compactRevision) {}
+    record Outcome(
+            Map<Watcher, List<WatchEvent>> events, long through, long compactRevision, boolean previousExceeded) {}
+
+    private record Covered(long through, boolean previousExceeded) {}
 
     Outcome read(WatchHistory history, WatchLimits limits) {
         long compactRevision = history.compactRevision();
@@ -38,17 +42,17 @@ record CatchUpRound(List<Watcher> watchers, long through) {
             }
         }
         if (from > through) {
-            return new Outcome(Map.of(), 0, compactRevision);
+            return new Outcome(Map.of(), 0, compactRevision, false);
         }
         WatchBatch batch =
                 history.read(from, through, index::wants, limits.catchUpRevisionsMax(), limits.catchUpBytesMax());
         requireWithin(batch, from);
         Map<WatcherGroup, List<WatchEvent>> matches = new LinkedHashMap<>();
-        long covered = match(index, batch, history, limits.catchUpBytesMax(), matches);
+        Covered covered = match(index, batch, history, limits, matches);
         Map<Watcher, List<WatchEvent>> events = distribute(matches);
         // Last of all: rows go only after the compacted revision has risen, so what was read before is complete if it
         // has not.
-        return new Outcome(events, covered, history.compactRevision());
+        return new Outcome(events, covered.through(), history.compactRevision(), covered.previousExceeded());
     }
 
     /**
@@ -57,11 +61,11 @@ record CatchUpRound(List<Watcher> watchers, long through) {
      *
      * @return the last main revision covered
      */
-    private static long match(
+    private static Covered match(
             WatcherIndex index,
             WatchBatch batch,
             PreviousVersions history,
-            long previousBytesMax,
+            WatchLimits limits,
             Map<WatcherGroup, List<WatchEvent>> matches) {
         long[] previousBytes = {0};
         PreviousVersions counted = (key, main) -> {
@@ -72,16 +76,20 @@ record CatchUpRound(List<Watcher> watchers, long through) {
         List<KeyEvent> events = batch.events();
         for (int from = 0, to; from < events.size(); from = to) {
             long main = events.get(from).kv().modRevision();
-            if (previousBytes[0] >= previousBytesMax) {
-                return main - 1;
+            if (previousBytes[0] >= limits.catchUpBytesMax()) {
+                return new Covered(main - 1, false);
             }
             to = from + 1;
             while (to < events.size() && events.get(to).kv().modRevision() == main) {
                 to++;
             }
-            EventMatcher.match(index, events.subList(from, to), counted, matches);
+            LimitedPrevious limited = new LimitedPrevious(counted, limits.previousBytesMax());
+            EventMatcher.match(index, events.subList(from, to), limited, matches);
+            if (limited.isExceeded()) {
+                return new Covered(main, true);
+            }
         }
-        return batch.throughMain();
+        return new Covered(batch.throughMain(), false);
     }
 
     private void requireWithin(WatchBatch batch, long from) {

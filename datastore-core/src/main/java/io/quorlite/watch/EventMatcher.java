@@ -49,7 +49,7 @@ final class EventMatcher {
         return new WatchEvent(new KeyEvent(kv, event.sub(), previous.before(kv.key(), kv.modRevision())));
     }
 
-    private static boolean isCreate(KeyEvent event) {
+    static boolean isCreate(KeyEvent event) {
         return !event.isDelete() && event.kv().createRevision() == event.kv().modRevision();
     }
 }

@@ -11,6 +11,7 @@ package io.quorlite.watch;
  * @param catchUpWatchersMax watches that share one batch
  * @param catchUpRoundsMax batches that are read at the same time, which is also how many
  *     tasks the executor gets at most
+ * @param previousBytesMax bytes of previous versions in one revision; a watch that needs more ends as compacted
  */
 public record WatchLimits(
         int watchesPerStreamMax,
@@ -18,7 +19,8 @@ public record WatchLimits(
         int catchUpRevisionsMax,
         long catchUpBytesMax,
         int catchUpWatchersMax,
-        int catchUpRoundsMax) {
+        int catchUpRoundsMax,
+        long previousBytesMax) {
     /** Where the heap allows them. */
     private static final int WATCHES_PER_NODE_MAX = 100_000;
 
@@ -34,7 +36,7 @@ public record WatchLimits(
      */
     static WatchLimits ofHeap(long heapBytes) {
         long watches = Math.min(WATCHES_PER_NODE_MAX, Math.max(1, heapBytes / 8 / WATCH_BYTES));
-        return new WatchLimits(10_000, (int) watches, 1_000, 2L << 20, 512, 2);
+        return new WatchLimits(10_000, (int) watches, 1_000, 2L << 20, 512, 2, Math.max(1, heapBytes / 8));
     }
 
     public WatchLimits {
@@ -44,6 +46,24 @@ public record WatchLimits(
         requirePositive("catchUpBytesMax", catchUpBytesMax);
         requirePositive("catchUpWatchersMax", catchUpWatchersMax);
         requirePositive("catchUpRoundsMax", catchUpRoundsMax);
+    }
+
+    /** Creates limits that do not restrict previous versions. */
+    public WatchLimits(
+            int watchesPerStreamMax,
+            int watchesPerNodeMax,
+            int catchUpRevisionsMax,
+            long catchUpBytesMax,
+            int catchUpWatchersMax,
+            int catchUpRoundsMax) {
+        this(
+                watchesPerStreamMax,
+                watchesPerNodeMax,
+                catchUpRevisionsMax,
+                catchUpBytesMax,
+                catchUpWatchersMax,
+                catchUpRoundsMax,
+                Long.MAX_VALUE);
     }
 
     private static void requirePositive(String name, long value) {

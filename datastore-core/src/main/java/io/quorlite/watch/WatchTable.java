@@ -59,17 +59,22 @@ final class WatchTable {
     void publish(long mainRevision, List<KeyEvent> events, PreviousVersions previous) {
         requireNext(mainRevision, events);
         startDue(mainRevision);
-        Map<WatcherGroup, List<WatchEvent>> matches = EventMatcher.match(live, events, previous);
+        LimitedPrevious limited = new LimitedPrevious(previous, limits.previousBytesMax());
+        Map<WatcherGroup, List<WatchEvent>> matches = EventMatcher.match(live, events, limited);
+        List<Watcher> incomplete = new ArrayList<>(0);
         List<Watcher> slow = new ArrayList<>();
         matches.forEach((group, matched) -> {
             List<WatchEvent> shared = Collections.unmodifiableList(matched);
             for (Watcher watcher : group.members()) {
-                if (!send(watcher, mainRevision, shared)) {
+                if (limited.isExceeded() && LimitedPrevious.isIncomplete(watcher, shared, mainRevision)) {
+                    incomplete.add(watcher);
+                } else if (!send(watcher, mainRevision, shared)) {
                     slow.add(watcher);
                 }
             }
         });
         revision = mainRevision;
+        incomplete.forEach(watcher -> endCompacted(watcher, mainRevision + 1));
         for (Watcher watcher : slow) {
             fallBehind(watcher, mainRevision);
             fellBehind++;
@@ -300,6 +305,10 @@ final class WatchTable {
             return;
         }
         List<WatchEvent> events = outcome.events().getOrDefault(watcher, List.of());
+        if (outcome.previousExceeded() && LimitedPrevious.isIncomplete(watcher, events, outcome.through())) {
+            endCompacted(watcher, Math.max(outcome.through() + 1, outcome.compactRevision()));
+            return;
+        }
         if (!events.isEmpty() && !send(watcher, revision, events)) {
             return; // keeps its turn; what was read is dropped and read again, nothing is buffered
         }

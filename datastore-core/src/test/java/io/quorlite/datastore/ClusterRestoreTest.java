@@ -79,7 +79,7 @@ class ClusterRestoreTest {
 
             long restored = asked.restoreCluster(file, false, bytes -> {});
 
-            assertThat(restored).isEqualTo(revision + BackupFile.REVISIONS_SKIPPED);
+            assertThat(restored).isGreaterThanOrEqualTo(revision + BackupFile.REVISIONS_SKIPPED);
             assertThat(put(asked, "after", "1")).isEqualTo(restored + 1);
             List<WatchMessage> told =
                     sink.await(all -> all.stream().anyMatch(WatchMessage.Compacted.class::isInstance));
@@ -118,7 +118,7 @@ class ClusterRestoreTest {
         }
         Path former = temp.resolve("n2").resolve("db").resolve("before-" + restored + ".db");
         long again = asked.restoreCluster(former, false, bytes -> {});
-        assertThat(again).isGreaterThan(restored + BackupFile.REVISIONS_SKIPPED / 2);
+        assertThat(again).isGreaterThan(restored + (1 << 20));
         assertThat(keys(asked)).isEqualTo(before);
 
         for (int more = 1; more < FormerData.KEPT_MAX; more++) {
@@ -134,6 +134,7 @@ class ClusterRestoreTest {
         put(asked, "a", "1");
         asked.backup(file);
         put(asked, "later", "1");
+        await("the cluster's version", () -> asked.version().isAtLeast(0, 2));
         int away = cluster.follower();
         cluster.stop(away);
 
@@ -223,7 +224,7 @@ class ClusterRestoreTest {
                 .hasMessageContaining("the backup is one of another cluster; nothing was changed");
         assertThat(keys(asked)).extracting(KeyValue::key).containsExactly(Bytes.utf8("ours"));
 
-        assertThat(asked.restoreCluster(other, true, bytes -> {})).isEqualTo(plan.revision());
+        assertThat(asked.restoreCluster(other, true, bytes -> {})).isGreaterThanOrEqualTo(plan.revision());
         assertThat(keys(asked)).extracting(KeyValue::key).containsExactly(Bytes.utf8("theirs"));
 
         put(asked, "from three", "1");
@@ -279,5 +280,22 @@ class ClusterRestoreTest {
     private static List<KeyValue> keys(Datastore store) throws Exception {
         return get(store.range(Op.Range.of(KeyRange.all()), ReadLevel.LINEARIZABLE))
                 .kvs();
+    }
+
+    @Test
+    void noOverrideRestoresWhileAMemberOfVersion01MayBeAway() throws Exception {
+        Datastore asked = cluster.member(cluster.leader());
+        put(asked, "a", "1");
+        asked.backup(file);
+        put(asked, "later", "1");
+        await("the cluster's version", () -> asked.version().isAtLeast(0, 2));
+        int away = cluster.follower();
+        cluster.stop(away);
+        get(asked.system().commit(SystemTxn.put("version/cluster", Bytes.utf8("0.1"))));
+        await("version 0.1", () -> !asked.version().isAtLeast(0, 2));
+
+        assertThatThrownBy(() -> asked.restoreCluster(file, true, bytes -> {}))
+                .hasMessageContaining("n" + away + " does not respond and may run version 0.1");
+        assertThat(keys(asked)).hasSize(2);
     }
 }

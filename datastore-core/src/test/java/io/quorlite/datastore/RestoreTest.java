@@ -71,8 +71,9 @@ class RestoreTest {
         Datastore restored = restore("new");
 
         assertThat(keys(restored)).isEqualTo(keys);
-        assertThat(restored.revision()).isEqualTo(revision + BackupFile.REVISIONS_SKIPPED);
-        assertThat(put(restored, "after", "1")).isEqualTo(revision + BackupFile.REVISIONS_SKIPPED + 1);
+        long first = restored.revision();
+        assertThat(first).isGreaterThanOrEqualTo(revision + BackupFile.REVISIONS_SKIPPED);
+        assertThat(put(restored, "after", "1")).isEqualTo(first + 1);
         assertThat(get(restored.leaseTimeToLive(7, true)).keys()).containsExactly(Bytes.utf8("leased"));
         get(restored.revokeLease(7));
         assertThat(keys(restored)).extracting(kv -> kv.key().toString()).hasSize(2);
@@ -169,7 +170,7 @@ class RestoreTest {
                 seen);
         Datastore second = cluster.start("second");
 
-        assertThat(second.revision()).isEqualTo(revision + 2 * BackupFile.REVISIONS_SKIPPED);
+        assertThat(second.revision()).isGreaterThan(Math.max(seen, revision + BackupFile.REVISIONS_SKIPPED));
         assertThat(Failures.kindOf(second.range(Op.Range.of(KeyRange.all(), seen, 0), ReadLevel.LINEARIZABLE)))
                 .isEqualTo(Kind.COMPACTED);
     }

@@ -59,6 +59,11 @@ final class StatusMapper {
     /** The status for whatever a call failed with. What is not a known refusal is etcd's UNKNOWN with its text. */
     static Status of(Throwable failure) {
         Throwable cause = unwrap(failure);
+        if (cause instanceof DatastoreException large && large.isResultTooLarge()) {
+            // etcd has no such error. Its clients retry neither of these codes automatically.
+            return (large.kind().isOutcomeUnknown() ? Status.UNKNOWN : Status.RESOURCE_EXHAUSTED)
+                    .withDescription(large.getMessage());
+        }
         if (cause instanceof DatastoreException refused) {
             return refused.isServedElsewhere() ? servedElsewhere(refused) : of(refused.kind());
         }

@@ -1,6 +1,7 @@
 package io.quorlite.server;
 
 import io.grpc.netty.shaded.io.netty.util.internal.PlatformDependent;
+import io.quorlite.datastore.HeapLimits;
 
 /**
  * What all clients of a {@link GrpcServer} together may take of the process, so that the store always has what it
@@ -62,7 +63,7 @@ public record ClientLimits(int connectionsMax, int streamsMax, long answerBytesM
         return new ClientLimits(
                 (int) Math.min(Integer.MAX_VALUE, Math.max(CONNECTIONS_MIN, connections)),
                 (int) Math.min(Integer.MAX_VALUE, Math.max(STREAMS_MIN, streams)),
-                Math.max(1, Math.min(heapBytes, directBytes) / 2),
+                Math.max(1, Math.min(new HeapLimits(heapBytes).usableBytes(), directBytes) / 2),
                 Math.max(1, heapBytes / 8));
     }
 }

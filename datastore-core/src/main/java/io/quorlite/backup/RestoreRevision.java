@@ -1,0 +1,72 @@
+package io.quorlite.backup;
+
+import io.quorlite.mvcc.Revision;
+import java.time.Duration;
+import java.time.Instant;
+
+/**
+ * Chooses the revision at which a restored cluster continues. It must exceed every revision that clients have seen, including those of an
+ * earlier restore of which this host knows nothing. The revision therefore follows the wall clock, which advances faster than a cluster
+ * writes on average. Does no I/O.
+ *
+ * @param bump the number of revisions to add to the backup's revision instead; 0 for none
+ */
+public record RestoreRevision(Instant now, long bump) {
+    /** The average write rate between two restores up to which the later restore starts above the earlier cluster. */
+    static final long REVISIONS_PER_SECOND = 5_000;
+
+    private static final Instant EPOCH = Instant.parse("2026-01-01T00:00:00Z");
+
+    /** A clock that asks for more, which is after 2044, is ignored: a wrong clock must not use up the revisions. */
+    private static final long CLOCK_REVISION_MAX = 3_000_000_000_000L;
+
+    /** Members reject a restore that starts less than 2^20 revisions ahead, and clients keep writing until it is applied. */
+    private static final long RUNNING_MARGIN = 1 << 21;
+
+    private static final long REVISION_MAX = Revision.MAIN_MAX / 2;
+
+    /**
+     * Returns the first revision of a new cluster.
+     *
+     * @param seen the newest revision known of the old cluster, whose other members may have been further; 0 if none is known
+     * @throws IllegalArgumentException if the bump is too small or too large
+     */
+    public long ofNewCluster(long backupRevision, Instant created, long seen) {
+        if (bump > 0) {
+            return bumped(backupRevision, seen + 1);
+        }
+        long byClock = byClock(backupRevision, created);
+        return byClock > seen ? byClock : BackupFile.firstRevision(backupRevision, seen);
+    }
+
+    /**
+     * Returns the first revision of a running cluster after the restore.
+     *
+     * @throws IllegalArgumentException if the bump is too small or too large
+     */
+    public long ofRunningCluster(long backupRevision, Instant created, long current) {
+        long least = current + RUNNING_MARGIN;
+        return bump > 0 ? bumped(backupRevision, least) : Math.max(least, byClock(backupRevision, created));
+    }
+
+    /** The second term matters for the backup of a restored cluster, whose revision is already ahead of the clock. */
+    private long byClock(long backupRevision, Instant created) {
+        long skipped = backupRevision + BackupFile.REVISIONS_SKIPPED;
+        long revision =
+                Math.max(revisionsSince(EPOCH), skipped + revisionsSince(created.isBefore(EPOCH) ? now : created));
+        return revision > CLOCK_REVISION_MAX ? skipped : revision;
+    }
+
+    private long revisionsSince(Instant start) {
+        return Math.max(0, Duration.between(start, now).toMillis()) * (REVISIONS_PER_SECOND / 1_000);
+    }
+
+    private long bumped(long backupRevision, long least) {
+        if (bump < least - backupRevision || bump > REVISION_MAX - backupRevision) {
+            throw new IllegalArgumentException("a revision bump of " + bump + " is out of range: it must be from "
+                    + Math.max(1, least - backupRevision) + ", to stay above the cluster's revisions, to "
+                    + (REVISION_MAX - backupRevision));
+        }
+        return backupRevision + bump;
+    }
+}

@@ -1,0 +1,40 @@
+package io.quorlite.backup;
+
+import io.quorlite.auth.AuthBackup;
+import io.quorlite.auth.AuthState;
+import io.quorlite.directory.DataDirectory;
+import io.quorlite.history.StoreFile;
+import io.quorlite.system.DatabaseBackup;
+import io.quorlite.system.SystemRecord;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * The parts of a cluster or a backup, other than keys and leases, that a restore can replace.
+ *
+ * @param authRecorded whether users, roles or authentication were ever configured
+ * @param databases the names of the SQL databases, sorted
+ */
+public record StoreContents(
+        boolean authRecorded, boolean authEnabled, List<String> users, List<String> roles, List<String> databases) {
+    public static StoreContents of(List<SystemRecord> records) {
+        AuthState auth = AuthState.of(records);
+        return new StoreContents(
+                !AuthBackup.of(records).isEmpty(),
+                auth.isEnabled(),
+                auth.users(),
+                auth.roles(),
+                DatabaseBackup.names(records).values().stream().sorted().toList());
+    }
+
+    /** Reads the contents of a backup or an etcd snapshot. */
+    public static StoreContents of(Path file) throws IOException {
+        if (!EtcdSnapshot.isOne(file)) {
+            return of(StoreFile.records(DataDirectory.located(file)));
+        }
+        try (EtcdReader snapshot = EtcdReader.open(file)) {
+            return of(snapshot.users());
+        }
+    }
+}

@@ -1,0 +1,79 @@
+package io.quorlite.datastore;
+
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Keeps the key index within its share of the heap, as {@link Quota} keeps the database within its size. Thread-safe. */
+final class IndexQuota {
+    static final long TICK_MILLIS = 1_000;
+
+    private static final Logger log = LoggerFactory.getLogger(IndexQuota.class);
+
+    private final String name;
+    private final HeapLimits heap;
+    private final LongSupplier usedBytes;
+    private final Quota quota;
+    private final AtomicLong proposedBytes = new AtomicLong();
+    private boolean warned; // used only by the timer
+
+    IndexQuota(String name, HeapLimits heap, LongSupplier usedBytes) {
+        this.name = name;
+        this.heap = heap;
+        this.usedBytes = usedBytes;
+        this.quota = new Quota(heap.indexBytes());
+    }
+
+    HeapLimits heap() {
+        return heap;
+    }
+
+    IndexMemory status() {
+        return new IndexMemory(usedBytes.getAsLong(), heap.heapBytes());
+    }
+
+    /** Returns the error for a write that adds up to {@code growth} bytes to the index, or null if the write fits. */
+    @Nullable DatastoreException refusal(long growth) {
+        if (growth == 0) {
+            return null;
+        }
+        long used = usedBytes.getAsLong();
+        if (!quota.takes(used, growth)) {
+            return new DatastoreException(DatastoreException.Kind.NO_SPACE, advice(used));
+        }
+        return used + proposedBytes.get() + growth < quota.bytes()
+                ? null
+                : new DatastoreException(
+                        DatastoreException.Kind.OVERLOADED, "the writes in flight may fill the key index; retry");
+    }
+
+    /** Counts a write's growth until {@link #answered} is called. */
+    void proposed(long growth) {
+        proposedBytes.addAndGet(growth);
+    }
+
+    void answered(long growth) {
+        proposedBytes.addAndGet(-growth);
+    }
+
+    boolean isUsedUp() {
+        return quota.isUsedUp(usedBytes.getAsLong());
+    }
+
+    /** Logs a warning when the index comes near its limit. */
+    void tick() {
+        IndexMemory now = status();
+        if (now.isNearLimit() && !warned) {
+            log.warn("{}: {}", name, advice(now.usedBytes()));
+        }
+        warned = now.isNearLimit();
+    }
+
+    private String advice(long used) {
+        return "the key index takes " + used + " bytes of the heap, and writes that grow it are rejected from "
+                + quota.bytes() + "; delete keys and compact, or restart each member with a heap of "
+                + HeapLimits.heapFor(used) + " or more";
+    }
+}

@@ -1,0 +1,82 @@
+package io.quorlite.datastore;
+
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The full check of the key-value database that follows an inconsistent read. Only a failure of this check marks the member corrupt.
+ * Thread-safe.
+ */
+final class IntegrityCheck {
+    private static final Logger log = LoggerFactory.getLogger(IntegrityCheck.class);
+
+    /** A client that repeats a failing read must not keep the disk busy, so checks take at most a tenth of the time. */
+    private static final long REST_FACTOR = 9;
+
+    private static final long REST_NANOS_MIN = TimeUnit.SECONDS.toNanos(10);
+
+    private final String name;
+    private final Runnable check;
+    private final Supplier<Executor> executor;
+    private final LongSupplier nanoClock;
+    private final Consumer<Throwable> failed;
+    private final AtomicBoolean running = new AtomicBoolean();
+    private volatile long nextNanos;
+
+    /**
+     * @param check verifies the database, and throws if it is corrupt
+     * @param failed receives the exception of a failed check
+     */
+    IntegrityCheck(
+            String name,
+            Runnable check,
+            Supplier<Executor> executor,
+            LongSupplier nanoClock,
+            Consumer<Throwable> failed) {
+        this.name = name;
+        this.check = check;
+        this.executor = executor;
+        this.nanoClock = nanoClock;
+        this.failed = failed;
+        this.nextNanos = nanoClock.getAsLong();
+    }
+
+    /** Starts a check, unless one is running or has just passed. Does not block. */
+    void start(RuntimeException reason) {
+        if (nanoClock.getAsLong() - nextNanos < 0 || !running.compareAndSet(false, true)) {
+            log.debug("{}: a read failed", name, reason);
+            return;
+        }
+        log.warn("{}: a read failed, so the member checks its database and keeps serving", name, reason);
+        try {
+            executor.get().execute(this::run);
+        } catch (RejectedExecutionException e) {
+            running.set(false);
+        }
+    }
+
+    private void run() {
+        long startNanos = nanoClock.getAsLong();
+        try {
+            check.run();
+            log.warn(
+                    "{}: the database passed its check. The failed read is a bug in Quorlite or in its caller; please report it",
+                    name);
+        } catch (DatastoreException outOfService) {
+            log.debug("{} does not check its database: {}", name, outOfService.getMessage());
+        } catch (RuntimeException | Error e) {
+            failed.accept(e);
+        } finally {
+            long endNanos = nanoClock.getAsLong();
+            nextNanos = endNanos + Math.max(REST_NANOS_MIN, REST_FACTOR * (endNanos - startNanos));
+            running.set(false);
+        }
+    }
+}

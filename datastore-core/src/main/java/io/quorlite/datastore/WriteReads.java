@@ -1,0 +1,55 @@
+package io.quorlite.datastore;
+
+import io.quorlite.mvcc.KeyRange;
+import io.quorlite.mvcc.Op;
+import io.quorlite.mvcc.Txn;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/** The rows that applying a write loads into memory: those of its ranges, its previous versions, and the values it keeps. Does no I/O. */
+final class WriteReads {
+    private WriteReads() {}
+
+    /**
+     * Returns an upper bound on the number of rows.
+     *
+     * @param alive counts the keys in a range
+     */
+    static long rowsAtMost(Txn txn, ToLongFunction<KeyRange> alive) {
+        return Math.max(rowsAtMost(txn.success(), alive), rowsAtMost(txn.failure(), alive));
+    }
+
+    private static long rowsAtMost(List<Op> branch, ToLongFunction<KeyRange> alive) {
+        long rows = 0;
+        for (Op op : branch) {
+            if (op instanceof Op.Nested nested) {
+                rows += rowsAtMost(nested.txn(), alive);
+            } else if (readOf(op) instanceof Op.Range range && !range.countOnly()) {
+                long keys = range.keys().single() ? 1 : alive.applyAsLong(range.keys());
+                rows += range.limit() > 0 ? Math.min(keys, range.limit()) : keys;
+            }
+        }
+        return rows;
+    }
+
+    /** Returns the read-only transaction that loads the same rows. */
+    static Txn of(Txn txn) {
+        return new Txn(txn.compares(), readsOf(txn.success()), readsOf(txn.failure()));
+    }
+
+    private static List<Op> readsOf(List<Op> branch) {
+        return branch.stream().map(WriteReads::readOf).filter(Objects::nonNull).toList();
+    }
+
+    private static @Nullable Op readOf(Op op) {
+        if (op instanceof Op.Put put) {
+            return put.prevKv() || put.ignoreValue() ? Op.Range.of(KeyRange.single(put.key())) : null;
+        }
+        if (op instanceof Op.DeleteRange delete) {
+            return delete.prevKv() ? Op.Range.of(delete.keys()) : null;
+        }
+        return op instanceof Op.Nested nested ? new Op.Nested(of(nested.txn())) : op;
+    }
+}

@@ -1,0 +1,112 @@
+package io.quorlite.mvcc;
+
+/** The heap that the results of several requests may hold together. Thread-safe. */
+public final class ResultMemory {
+    /** A result of up to this size is never rejected, and a larger one reserves memory in steps of this size. */
+    static final long STEP_BYTES = 64 << 10;
+
+    /** The heap that a row takes in a result and in its response, apart from its key and value. */
+    private static final int ROW_BYTES = 200;
+
+    private final long limitBytes;
+    private long reservedBytes; // guarded by this
+
+    public ResultMemory(long limitBytes) {
+        this.limitBytes = limitBytes;
+    }
+
+    /** Returns a budget that accepts any result. */
+    public static Budget unlimited() {
+        return new ResultMemory(Long.MAX_VALUE).open();
+    }
+
+    /** Returns the budget of a write for which no client waits. The evaluator then reads no rows for the result. */
+    public static Budget discarding() {
+        Budget budget = unlimited();
+        budget.discarded = true;
+        return budget;
+    }
+
+    /** Returns the most heap that {@code rows} rows take if their keys and values have {@code payloadBytes} together. */
+    public static long bytesOf(long rows, long payloadBytes) {
+        return rows * ROW_BYTES + payloadBytes;
+    }
+
+    static long bytesOf(RowView row) {
+        return bytesOf(1, (long) row.key().length() + row.valueLength());
+    }
+
+    /** Returns the budget of one request. Closing the budget releases its memory. */
+    public Budget open() {
+        return new Budget();
+    }
+
+    private synchronized long reserve(long bytes) {
+        reservedBytes += bytes;
+        return reservedBytes;
+    }
+
+    /** The share of one request. Not thread-safe. */
+    public final class Budget implements AutoCloseable {
+        private long used;
+        private long reserved;
+        private boolean discarded;
+
+        private Budget() {}
+
+        /** Returns whether the result lacks its rows, because they exceeded the limit or were not wanted. */
+        public boolean isDiscarded() {
+            return discarded;
+        }
+
+        /** @throws ExceededException if the memory is used up; the budget is then discarded */
+        void take(RowView row) {
+            used += bytesOf(row);
+            if (used > reserved + STEP_BYTES) {
+                long more = used - reserved;
+                reserved = used;
+                if (reserve(more) > limitBytes) {
+                    discarded = true;
+                    throw new ExceededException(limitBytes, used > limitBytes);
+                }
+            }
+        }
+
+        /** Lets this request reuse the memory of a row that it has dropped. */
+        void release(RowView row) {
+            used -= bytesOf(row);
+        }
+
+        @Override
+        public void close() {
+            if (reserved > 0) {
+                var unused = reserve(-reserved);
+            }
+            reserved = 0;
+            used = 0;
+        }
+    }
+
+    /** A result does not fit. */
+    public static final class ExceededException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        private final long limitBytes;
+        private final boolean alone;
+
+        private ExceededException(long limitBytes, boolean alone) {
+            super("the result exceeds " + limitBytes + " bytes", null, false, false);
+            this.limitBytes = limitBytes;
+            this.alone = alone;
+        }
+
+        public long limitBytes() {
+            return limitBytes;
+        }
+
+        /** Returns whether the result exceeds the limit even if no other request holds memory. */
+        public boolean isAlone() {
+            return alone;
+        }
+    }
+}

@@ -1,0 +1,49 @@
+package io.quorlite.watch;
+
+import io.quorlite.mvcc.Bytes;
+import io.quorlite.mvcc.KeyValue;
+import io.quorlite.mvcc.ResultMemory;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Loads the previous versions for the events of one revision, up to a limit. One small request can delete more data than the heap holds.
+ * Not thread-safe.
+ */
+final class LimitedPrevious implements PreviousVersions {
+    private final PreviousVersions source;
+    private final long bytesMax;
+    private long bytes;
+    private boolean exceeded;
+
+    LimitedPrevious(PreviousVersions source, long bytesMax) {
+        this.source = source;
+        this.bytesMax = bytesMax;
+    }
+
+    @Override
+    public @Nullable KeyValue before(Bytes key, long mainRevision) {
+        if (bytes > bytesMax) {
+            exceeded = true;
+            return null;
+        }
+        KeyValue before = source.before(key, mainRevision);
+        bytes += before == null ? 0 : ResultMemory.bytesOf(1, before.value().length());
+        return before;
+    }
+
+    /** Returns whether a previous version was left out. */
+    boolean isExceeded() {
+        return exceeded;
+    }
+
+    /** Returns whether the watcher wants a previous version that one of its events of {@code mainRevision} lacks. */
+    static boolean isIncomplete(Watcher watcher, List<WatchEvent> events, long mainRevision) {
+        return watcher.request.prevKv()
+                && events.stream()
+                        .map(WatchEvent::event)
+                        .anyMatch(event -> event.kv().modRevision() == mainRevision
+                                && event.prevKv() == null
+                                && !EventMatcher.isCreate(event));
+    }
+}
