@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +31,9 @@ final class ClusterSummary {
 
     /** A member that its leader has heard of within this is there. */
     private static final long SILENT_MILLIS_MAX = 2_000;
+
+    /** A member rejects writes while more committed entries than this wait to be applied. */
+    private static final long APPLY_LAG_MAX = 5_000;
 
     private static final Duration CERTIFICATE_WARNING = Duration.ofDays(14);
 
@@ -98,7 +102,7 @@ final class ClusterSummary {
         int healthy = (int)
                 voters.stream().filter(voter -> !voter.state().equals("down")).count();
         Quorum quorum = new Quorum(voters.size(), healthy, voters.size() / 2 + 1);
-        int tolerance = tolerance(voters, quorum, answers, local);
+        int tolerance = tolerance(voters, quorum, known, answers, local);
         List<String> alarms = alarms(answers);
         List<NodeStatus> told = answers.values().stream()
                 .map(Answer::status)
@@ -120,7 +124,9 @@ final class ClusterSummary {
                 alarms,
                 SqlRoom.warned(
                         BackupWarnings.warned(
-                                DiskRoom.warned(warnings(quorum, members, authority.end(), now), answers.values()),
+                                DiskRoom.warned(
+                                        HeapWarnings.warned(warnings(quorum, members, authority.end(), now), told),
+                                        answers.values()),
                                 backup),
                         leader == null ? local : leader,
                         told),
@@ -132,24 +138,38 @@ final class ClusterSummary {
     }
 
     /**
-     * How many voters may go now with a majority left that can write: of those that answer, and not of those that are
-     * configured. Who is still being sent the database, or follows nobody, makes up for none that goes.
+     * Returns how many voters may fail while a quorum of voters that serve reads and writes remains. A voter does not count if it is down,
+     * corrupt, out of disk space, far behind, without a leader, or receiving a snapshot.
      */
     private static int tolerance(
-            List<MemberStatus> voters, Quorum quorum, Map<Long, Answer> answers, NodeStatus local) {
-        if (local.leaderId() == null) {
-            return 0; // whoever answers: nothing can be written
+            List<MemberStatus> voters, Quorum quorum, List<Known> known, Map<Long, Answer> answers, NodeStatus local) {
+        if (local.leaderId() == null || local.alarms().contains("CORRUPT" + UNTIL_DISARMED)) {
+            return 0; // no member accepts a write
         }
+        Set<String> corrupt = known.stream()
+                .filter(Known::damaged)
+                .map(one -> NodeRecord.hex(one.member().id()))
+                .collect(Collectors.toSet());
         long dependable = voters.stream()
                 .filter(voter -> !voter.state().equals("down") && !Boolean.TRUE.equals(voter.copying()))
-                .filter(voter -> !followsNobody(answers.get(Long.parseUnsignedLong(voter.id(), 16))))
+                .filter(voter -> {
+                    NodeStatus status = answers.getOrDefault(Long.parseUnsignedLong(voter.id(), 16), Answer.NOT_ASKED)
+                            .status();
+                    return status == null ? !corrupt.contains(voter.id()) : serves(status);
+                })
                 .count();
         return (int) Math.max(0, dependable - quorum.needed());
     }
 
-    private static boolean followsNobody(@Nullable Answer answer) {
-        NodeStatus status = answer == null ? null : answer.status();
-        return status != null && status.leaderId() == null;
+    private static boolean serves(NodeStatus status) {
+        return status.leaderId() != null
+                && status.alarms().stream().noneMatch(alarm -> alarm.startsWith("CORRUPT"))
+                && DiskRoom.message(status) == null
+                && !isFarBehind(status);
+    }
+
+    private static boolean isFarBehind(NodeStatus status) {
+        return !status.ready() && status.commitIndex() - status.appliedIndex() > APPLY_LAG_MAX;
     }
 
     /** Of those that say they lead, the one in the highest term. */
@@ -264,6 +284,12 @@ final class ClusterSummary {
             }
             if (status.leaderId() == null) {
                 return new Health("degraded", "runs, but knows no leader");
+            }
+            if (isFarBehind(status)) {
+                return new Health(
+                        "degraded",
+                        "serves no requests until it has applied " + (status.commitIndex() - status.appliedIndex())
+                                + " committed entries");
             }
             List<String> lacking = status.databasesOrNone().stream()
                     .filter(DatabaseStatus::needsCopy)
@@ -396,6 +422,10 @@ final class ClusterSummary {
         if (alarms.contains("NOSPACE")) {
             return "the quota is used up: only what frees space is taken. Delete what is not needed, then compact:"
                     + " node-agent compact; or raise storage.quotaBytes";
+        }
+        if (alarms.contains(HeapWarnings.ALARM)) {
+            return "the key index has reached its share of the heap, so only deletions and compactions are accepted. Delete keys and"
+                    + " run node-agent compact, or raise NODE_AGENT_HEAP";
         }
         if (!down.isEmpty()) {
             int spare = quorum.healthy() - quorum.needed();

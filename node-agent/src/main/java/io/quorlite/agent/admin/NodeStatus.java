@@ -1,6 +1,7 @@
 package io.quorlite.agent.admin;
 
 import io.quorlite.datastore.DatabaseStatus;
+import io.quorlite.datastore.IndexMemory;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param disk what room it has; null from a version that does not say
  * @param databases its SQL databases; null where there are none
  * @param sqlRoom what these may take; null where they have no quota
+ * @param indexMemory the heap that its key index takes; null from a release before 0.3
  */
 public record NodeStatus(
         String apiVersion,
@@ -42,7 +44,8 @@ public record NodeStatus(
         List<Progress> progress,
         @Nullable Disk disk,
         @Nullable List<DatabaseStatus> databases,
-        @Nullable SqlRoom sqlRoom) {
+        @Nullable SqlRoom sqlRoom,
+        @Nullable IndexMemory indexMemory) {
     static final String KIND = "NodeStatus";
 
     /** Without what room its disk has, and SQL databases. */
@@ -94,6 +97,7 @@ public record NodeStatus(
                 certNotAfter,
                 addresses,
                 progress,
+                null,
                 null,
                 null,
                 null);

@@ -91,7 +91,8 @@ public final class StatusSource implements AutoCloseable {
                 progress(),
                 disk(),
                 databases(),
-                sqlRoom());
+                sqlRoom(),
+                node.store().indexMemory());
     }
 
     /** Null for none: then nothing is said of them. */

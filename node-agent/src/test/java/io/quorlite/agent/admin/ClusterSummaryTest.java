@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorlite.agent.admin.ClusterSummary.Answer;
 import io.quorlite.agent.admin.ClusterSummary.Known;
 import io.quorlite.agent.backup.BackupStatus;
+import io.quorlite.datastore.IndexMemory;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.roles.MemberAttributes;
@@ -17,6 +18,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What is said of a cluster, from what its members answered. */
 class ClusterSummaryTest {
@@ -31,6 +34,7 @@ class ClusterSummaryTest {
     private @Nullable SqlRoom sqlRoom;
     private List<String> alarms = List.of();
     private long damaged;
+    private @Nullable IndexMemory index;
 
     private void member(long id, boolean learner, MemberAttributes attributes) {
         Member member = new Member(id, "n" + id, new PeerAddress("10.0.0.1" + id, 2380), learner);
@@ -71,7 +75,8 @@ class ClusterSummaryTest {
                 id == leaderId ? progress : List.of(),
                 disk,
                 null,
-                sqlRoom);
+                sqlRoom,
+                index);
     }
 
     private static String hex(long id) {
@@ -143,7 +148,7 @@ class ClusterSummaryTest {
 
         assertThat(status.degraded())
                 .isEqualTo("n3: its data is damaged, and it is being sent the others': it votes, but serves nobody");
-        assertThat(status.faultTolerance()).isEqualTo(1);
+        assertThat(status.faultTolerance()).isZero();
 
         known.remove(2);
         known.remove(1);
@@ -411,5 +416,41 @@ class ClusterSummaryTest {
                 failure);
         return ClusterSummary.of(status(1, 1, 1_000, ENDS), known, answers, ClusterSummary.Validity.EVER, backup, NOW)
                 .warnings();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"CORRUPT rebuilding", "CORRUPT", "CORRUPT until disarmed"})
+    void aCorruptVoterDoesNotCountForHighAvailability(String alarm) {
+        voters(3);
+        answers.put(1L, Answer.of(status(1, 1, 1_000, ENDS)));
+        answers.put(2L, Answer.of(status(2, 1, 1_000, ENDS)));
+        alarms = List.of(alarm);
+        answers.put(3L, Answer.of(status(3, 1, 1_000, ENDS)));
+        alarms = List.of();
+
+        assertThat(summary(1, 1).ha()).isFalse();
+    }
+
+    @Test
+    void aVoterThatIsCorruptAtItsStartDoesNotCountEither() {
+        damaged = 3;
+        voters(3);
+        answers.put(1L, Answer.of(status(1, 1, 1_000, ENDS)));
+        answers.put(2L, Answer.of(status(2, 1, 1_000, ENDS)));
+        answers.put(3L, Answer.failed("connection refused"));
+        heard(3, 10L);
+
+        assertThat(summary(1, 1).ha()).isFalse();
+    }
+
+    @Test
+    void warnsOfAKeyIndexNearItsLimitAndNamesAHeap() {
+        voters(1);
+        index = new IndexMemory(15 << 20, 64 << 20);
+        answers.put(1L, Answer.of(status(1, 1, 1_000, ENDS)));
+
+        assertThat(summary(1, 1).warnings())
+                .singleElement()
+                .satisfies(warning -> assertThat(warning.text()).contains("key index of n1", "NODE_AGENT_HEAP=128m"));
     }
 }

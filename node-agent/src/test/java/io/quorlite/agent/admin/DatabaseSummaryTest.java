@@ -62,6 +62,7 @@ class DatabaseSummaryTest {
                 List.of(),
                 null,
                 List.of(database),
+                null,
                 null);
     }
 }

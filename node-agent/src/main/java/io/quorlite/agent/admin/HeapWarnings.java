@@ -1,0 +1,38 @@
+package io.quorlite.agent.admin;
+
+import io.quorlite.agent.admin.ClusterStatus.Warning;
+import io.quorlite.agent.config.Sizes;
+import io.quorlite.datastore.HeapLimits;
+import io.quorlite.datastore.IndexMemory;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+
+/** The status messages about members whose key index is near its limit. Does no I/O. */
+final class HeapWarnings {
+    /** The alarm of a member that rejects writes because its key index is at the limit. */
+    static final String ALARM = "NOSPACE heap";
+
+    private HeapWarnings() {}
+
+    /** Returns {@code warnings} and one more for each such member. */
+    static List<Warning> warned(List<Warning> warnings, Collection<NodeStatus> members) {
+        List<Warning> all = new ArrayList<>(warnings);
+        for (NodeStatus member :
+                members.stream().sorted(Comparator.comparing(NodeStatus::name)).toList()) {
+            IndexMemory index = member.indexMemory();
+            if (index != null && index.isNearLimit()) {
+                all.add(new Warning(
+                        "W-HEAP",
+                        "the key index of " + member.name() + " takes " + Sizes.words(index.usedBytes())
+                                + " of its limit of "
+                                + Sizes.words(index.limitBytes())
+                                + ". At the limit only deletions and compactions are accepted."
+                                + " Delete keys and compact, or restart the nodes one by one with NODE_AGENT_HEAP="
+                                + HeapLimits.heapFor(index.usedBytes()) + " or more"));
+            }
+        }
+        return all;
+    }
+}
