@@ -52,7 +52,8 @@ class MovingTest {
 
             assertThat(node.ok("export", "--to", url(next)).out()).contains(KEYS + " keys equal");
             assertThat(with(next, MovingTest::contents)).isEqualTo(stored);
-            assertThat(node.exits(CONFLICT, "export", "--to", url(next)).err()).contains("has keys already");
+            assertThat(node.ok("export", "--to", url(next)).out()).contains("only the differences are copied");
+            assertThat(node.exits(CONFLICT, "export", "--to", url(old)).err()).contains("has keys already");
 
             toAClusterWithItsCertificates(node, cluster.node(2));
             assertThat(contents(cluster.node(2).channel())).isEqualTo(stored);

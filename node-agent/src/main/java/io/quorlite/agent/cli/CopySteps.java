@@ -4,10 +4,13 @@ import io.quorlite.agent.config.Sizes;
 import io.quorlite.agent.copy.Comparison;
 import io.quorlite.agent.copy.Contents;
 import io.quorlite.agent.copy.Copier;
+import io.quorlite.agent.copy.CopyReceipt;
 import io.quorlite.agent.copy.Source;
 import io.quorlite.agent.copy.Target;
 import io.quorlite.agent.refusal.ExitCode;
 import io.quorlite.agent.refusal.Refusal;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -25,24 +28,34 @@ final class CopySteps {
     private final Target target;
     private final String otherTarget;
     private final Copier copier;
+    private final Path receiptFile;
     private final long startNanos = System.nanoTime();
     private long wordNanos = startNanos;
     private long targetRevision;
 
-    /** @param otherTarget what to do where the target has keys already */
-    CopySteps(AgentCommand command, Source source, Target target, String otherTarget) {
+    /**
+     * @param route identifies source, target and prefix, so that only the same copy can follow a finished one
+     * @param otherTarget the advice if the target already has keys
+     */
+    CopySteps(AgentCommand command, Source source, Target target, String route, String otherTarget) {
         this.command = command;
         this.lines = new ProgressLines(command);
         this.source = source;
         this.target = target;
         this.otherTarget = otherTarget;
         this.copier = new Copier(source, target);
+        this.receiptFile = CopyReceipt.file(command.folder().root(), route);
     }
 
     /** Looks at both, and refuses what could not be carried out. */
-    Contents look() {
+    Contents look() throws IOException {
         if (!target.isBegun()) {
-            target.requireEmpty(otherTarget);
+            CopyReceipt finished = CopyReceipt.read(receiptFile);
+            if (finished != null && target.follow(finished)) {
+                lines.say("The target is unchanged since this copy last finished, so only the differences are copied.");
+            } else {
+                target.requireEmpty(otherTarget);
+            }
         }
         lines.underWay("look", "reading " + source.name(), 0, 0);
         Contents contents = copier.look(keys -> underWay("look", "reading the source, " + count(keys, "key"), keys, 0));
@@ -121,6 +134,7 @@ final class CopySteps {
                             + " since it was copied: " + comparison.changed() + ".",
                     "Stop what writes there, such as the API servers. " + AGAIN);
         }
+        keepReceipt();
         finish();
         lines.done(
                 "compared",
@@ -129,6 +143,23 @@ final class CopySteps {
                                 ? ""
                                 : "; " + number(comparison.expired()) + " expired meanwhile"));
         return comparison;
+    }
+
+    private void keepReceipt() {
+        CopyReceipt receipt = copier.receipt();
+        try {
+            if (receipt != null) {
+                receipt.write(receiptFile);
+            }
+        } catch (IOException e) {
+            lines.say("This command cannot be repeated to copy later changes, because " + receiptFile
+                    + " cannot be written.");
+        }
+    }
+
+    /** Reports the data that a copy leaves behind. */
+    void noteOmitted(String omitted) {
+        lines.done("not copied", omitted);
     }
 
     /** Its outcome may be unknown, while the copy is whole. */
@@ -144,7 +175,7 @@ final class CopySteps {
                     e.code(),
                     "All keys are copied and equal. Whether the copy's own key was deleted at the end is not known: "
                             + e.getMessage(),
-                    "Run the same command again. If it says that there are keys already, all was done.");
+                    "Run the same command again.");
         }
     }
 

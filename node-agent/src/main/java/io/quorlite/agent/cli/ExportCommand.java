@@ -4,11 +4,13 @@ import io.quorlite.agent.copy.ClientFiles;
 import io.quorlite.agent.copy.Comparison;
 import io.quorlite.agent.copy.Contents;
 import io.quorlite.agent.copy.EtcdConnection;
+import io.quorlite.agent.copy.EtcdLogin;
 import io.quorlite.agent.copy.EtcdSource;
 import io.quorlite.agent.copy.Source;
 import io.quorlite.agent.copy.Target;
 import io.quorlite.agent.refusal.ExitCode;
 import io.quorlite.mvcc.Bytes;
+import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -47,15 +49,34 @@ final class ExportCommand extends AgentCommand {
     @Option(names = "--target-key", paramLabel = "FILE", description = "Its key.")
     @Nullable Path key;
 
+    @Option(
+            names = "--target-user",
+            paramLabel = "NAME[:PASSWORD]",
+            description = "A user of the etcd, if it has authentication enabled.")
+    @Nullable String user;
+
+    @Option(
+            names = "--target-password-file",
+            paramLabel = "FILE",
+            description = "A file whose first line is that user's password.")
+    @Nullable Path passwordFile;
+
     @Override
-    ExitCode execute() {
-        ClientFiles files = new ClientFiles("--target-", authority, certificate, key);
+    ExitCode execute() throws IOException {
+        ClientFiles files = new ClientFiles(
+                "--target-", authority, certificate, key, EtcdLogin.of("--target-", user, passwordFile));
         String here = NodesEtcd.address(this);
         Bytes keys = Bytes.utf8(prefix);
         try (Source source = new EtcdSource(NodesEtcd.open(here), keys);
                 Target target = Target.without(EtcdConnection.open(to, files), keys)) {
-            CopySteps steps = new CopySteps(this, source, target, "Export to an etcd with a new data directory.");
+            CopySteps steps = new CopySteps(
+                    this,
+                    source,
+                    target,
+                    "export " + to + " " + prefix,
+                    "Export to an etcd with a new data directory.");
             Contents contents = steps.look();
+            steps.noteOmitted("history, revisions, users, roles, compact_rev_key and SQL databases");
             if (dryRun) {
                 steps.foretell("Export");
                 return ExitCode.OK;

@@ -3,11 +3,15 @@ package io.quorlite.agent.cli;
 import io.quorlite.agent.copy.ClientFiles;
 import io.quorlite.agent.copy.Comparison;
 import io.quorlite.agent.copy.Contents;
+import io.quorlite.agent.copy.EtcdLogin;
 import io.quorlite.agent.copy.Source;
 import io.quorlite.agent.copy.Sources;
 import io.quorlite.agent.copy.Target;
 import io.quorlite.agent.refusal.ExitCode;
+import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.backup.BackupFile;
+import io.quorlite.datastore.HeapLimits;
+import io.quorlite.datastore.IndexMemory;
 import io.quorlite.mvcc.Bytes;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -48,16 +52,35 @@ final class ImportCommand extends AgentCommand {
     @Option(names = "--source-key", paramLabel = "FILE", description = "Its key.")
     @Nullable Path key;
 
+    @Option(
+            names = "--source-user",
+            paramLabel = "NAME[:PASSWORD]",
+            description = "A user of the source, if it has authentication enabled.")
+    @Nullable String user;
+
+    @Option(
+            names = "--source-password-file",
+            paramLabel = "FILE",
+            description = "A file whose first line is that user's password.")
+    @Nullable Path passwordFile;
+
     @Override
     ExitCode execute() throws Exception {
-        ClientFiles files = new ClientFiles("--source-", authority, certificate, key);
+        ClientFiles files = new ClientFiles(
+                "--source-", authority, certificate, key, EtcdLogin.of("--source-", user, passwordFile));
         String here = NodesEtcd.address(this);
         Bytes keys = Bytes.utf8(prefix);
         try (Target target = Target.empty(NodesEtcd.open(here), keys);
                 Source source = Sources.open(from, keys, files)) {
             CopySteps steps = new CopySteps(
-                    this, source, target, "Import into a new one: node-agent init, with a --data-dir of its own");
+                    this,
+                    source,
+                    target,
+                    "import " + from + " " + prefix,
+                    "Import into a new one: node-agent init, with a --data-dir of its own");
             Contents contents = steps.look();
+            requireHeap(contents);
+            steps.noteOmitted("history, revisions, users, roles and compact_rev_key");
             if (dryRun) {
                 steps.foretell("Import");
                 return ExitCode.OK;
@@ -70,13 +93,27 @@ final class ImportCommand extends AgentCommand {
         }
     }
 
+    private void requireHeap(Contents contents) {
+        IndexMemory index = NodesEtcd.status(this).indexMemory();
+        if (index != null && contents.indexBytes() >= index.limitBytes()) {
+            throw new Refusal(
+                    ExitCode.NO_SPACE,
+                    "NO_SPACE",
+                    "Refused: the source's keys do not fit in this node's heap of " + (index.heapBytes() >> 20)
+                            + " MiB. Nothing was changed.",
+                    "Restart every node with NODE_AGENT_HEAP=" + HeapLimits.heapFor(contents.indexBytes())
+                            + " or more.");
+        }
+    }
+
     private void goOn(CopySteps steps, Comparison comparison) {
         long behind = steps.warnOfRevisions(comparison, "Or have revisions go on behind theirs, first of all:");
         if (behind > 0) {
-            long times = 1 + behind / BackupFile.REVISIONS_SKIPPED;
+            long bump = behind + BackupFile.REVISIONS_SKIPPED;
+            boolean clockSuffices = comparison.revision() < BackupFile.REVISIONS_SKIPPED;
             steps.say("    node-agent backup create -f moved.db" + global.forThisNode());
             steps.say("    node-agent restore moved.db --yes" + global.forThisNode()
-                    + (times == 1 ? "" : "   (" + times + " times)"));
+                    + (clockSuffices ? "" : " --bump-revision " + bump));
         }
     }
 }

@@ -22,6 +22,10 @@ final class NodesEtcd {
         return EtcdConnection.open(address, NO_FILES).named("this cluster");
     }
 
+    static NodeStatus status(AgentCommand command) {
+        return Connection.open(command).get("/v1/node", NodeStatus.class, CALL);
+    }
+
     static String address(AgentCommand command) {
         AdminClient node = Connection.open(command);
         if (!(node.endpoint() instanceof Endpoint.Local local)) {

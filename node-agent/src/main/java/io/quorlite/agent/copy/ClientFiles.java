@@ -17,12 +17,18 @@ import org.jspecify.annotations.Nullable;
  *
  * @param option what the options that name them begin with, for messages
  * @param certificate null for a client without one, and so is {@code key}
+ * @param login null if the client does not log in as a user
  */
 public record ClientFiles(
         String option,
         @Nullable Path authority,
         @Nullable Path certificate,
-        @Nullable Path key) {
+        @Nullable Path key,
+        @Nullable EtcdLogin login) {
+    public ClientFiles(String option, @Nullable Path authority, @Nullable Path certificate, @Nullable Path key) {
+        this(option, authority, certificate, key, null);
+    }
+
     SslContext context(String address) {
         if (authority == null) {
             throw new Refusal(

@@ -2,6 +2,7 @@ package io.quorlite.agent.copy;
 
 import io.quorlite.agent.refusal.ExitCode;
 import io.quorlite.agent.refusal.Refusal;
+import io.quorlite.history.IndexSize;
 import java.util.Objects;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +16,7 @@ public final class Copier {
     private final Source source;
     private final Target target;
     private long copiedRevision;
+    private @Nullable CopyReceipt receipt;
 
     public Copier(Source source, Target target) {
         this.source = source;
@@ -27,17 +29,25 @@ public final class Copier {
             long keys = 0;
             long bytes = 0;
             long leased = 0;
+            long keyBytes = 0;
             Names tooLarge = new Names();
             for (Entry entry = entries.next(); entry != null; entry = entries.next()) {
                 keys++;
                 bytes += entry.bytes();
+                keyBytes += entry.key().size();
                 leased += entry.isLeased() ? 1 : 0;
                 if (entry.bytes() > target.entryBytesMax()) {
                     tooLarge.add(entry.name() + " (" + entry.bytes() + " bytes)");
                 }
                 progress.accept(keys);
             }
-            return new Contents(entries.revision(), keys, bytes, leased, tooLarge);
+            return new Contents(
+                    entries.revision(),
+                    keys,
+                    bytes,
+                    leased,
+                    tooLarge,
+                    IndexSize.of(keys, keyBytes, keys) + IndexSize.ofLeases(0, leased));
         }
     }
 
@@ -104,14 +114,20 @@ public final class Copier {
             Names wrong = new Names();
             long equal = 0;
             long expired = 0;
+            boolean allOwn = true;
+            CopyReceipt.Digest digest = new CopyReceipt.Digest();
             long seen = 0;
             while (pairs.next()) {
                 Entry here = pairs.inSource();
                 Entry there = pairs.inTarget();
+                if (there != null) {
+                    digest.add(there);
+                }
                 if (here != null && there != null && here.isAs(there) && livesAsLong(here)) {
                     equal++;
                 } else if (hasExpired(here, there)) {
                     expired++;
+                    allOwn &= there == null || target.wrote(there);
                 } else {
                     Entry either = Objects.requireNonNull(here == null ? there : here);
                     long written = here == null ? wanted.revision() : here.revision();
@@ -120,8 +136,19 @@ public final class Copier {
                 }
                 progress.accept(++seen);
             }
+            if (wrong.isEmpty() && allOwn) {
+                receipt = new CopyReceipt(present.revision(), digest.hex());
+                if (!changed.isEmpty()) {
+                    target.confirmThrough(present.revision());
+                }
+            }
             return new Comparison(wanted.revision(), equal, expired, changed, wrong);
         }
+    }
+
+    /** Returns the target's state as {@link #compare} found it; null before that, or if other clients had written to the target. */
+    public @Nullable CopyReceipt receipt() {
+        return receipt;
     }
 
     /** A target may have a shortest time that it grants. */

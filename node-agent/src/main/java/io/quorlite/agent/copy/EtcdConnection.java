@@ -2,15 +2,22 @@ package io.quorlite.agent.copy;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollDomainSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.unix.DomainSocketAddress;
+import io.grpc.stub.MetadataUtils;
 import io.quorlite.agent.refusal.ExitCode;
 import io.quorlite.agent.refusal.Refusal;
+import io.quorlite.etcd.proto.rpc.AuthGrpc;
+import io.quorlite.etcd.proto.rpc.AuthenticateRequest;
 import io.quorlite.etcd.proto.rpc.KVGrpc;
 import io.quorlite.etcd.proto.rpc.LeaseGrpc;
 import io.quorlite.etcd.proto.rpc.LeaseTimeToLiveRequest;
@@ -39,6 +46,8 @@ public final class EtcdConnection implements AutoCloseable {
     /** As the end of a range: there is none. Behind a key: the next one that there can be. */
     static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
+    private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
+
     private static final long FIRST_CALL_SECONDS = 10;
     private static final long CALL_SECONDS = 60;
     /** How long a store may be without a leader, or away, while keys are copied. */
@@ -52,13 +61,18 @@ public final class EtcdConnection implements AutoCloseable {
     private final StatusResponse status;
     private final RecentLeases ttlSeconds = new RecentLeases();
     private @Nullable String name;
+    private final @Nullable EtcdLogin login;
+    private @Nullable String token;
 
-    private EtcdConnection(String address, ManagedChannel channel, @Nullable EventLoopGroup unixLoop) {
+    private EtcdConnection(
+            String address, ManagedChannel channel, @Nullable EventLoopGroup unixLoop, @Nullable EtcdLogin login) {
         this.address = address;
         this.channel = channel;
         this.unixLoop = unixLoop;
+        this.login = login;
         try {
-            this.status = MaintenanceGrpc.newBlockingStub(channel)
+            authenticate();
+            this.status = MaintenanceGrpc.newBlockingStub(authenticated())
                     .withDeadlineAfter(FIRST_CALL_SECONDS, TimeUnit.SECONDS)
                     .status(StatusRequest.getDefaultInstance());
         } catch (StatusRuntimeException e) {
@@ -68,7 +82,49 @@ public final class EtcdConnection implements AutoCloseable {
                     refusal.exitCode(),
                     refusal.code(),
                     String.valueOf(refusal.getMessage()),
-                    "Check the address, http:// or https://, its CA, and whether it wants a client's certificate.");
+                    "Check the address, http:// or https://, its CA, and whether it needs a client certificate or a user.");
+        }
+    }
+
+    private void authenticate() {
+        if (login == null) {
+            return;
+        }
+        try {
+            token = AuthGrpc.newBlockingStub(channel)
+                    .withDeadlineAfter(FIRST_CALL_SECONDS, TimeUnit.SECONDS)
+                    .authenticate(AuthenticateRequest.newBuilder()
+                            .setName(login.user())
+                            .setPassword(login.password())
+                            .build())
+                    .getToken();
+        } catch (StatusRuntimeException e) {
+            if (!"etcdserver: authentication is not enabled"
+                    .equals(e.getStatus().getDescription())) {
+                throw e;
+            }
+        }
+    }
+
+    private Channel authenticated() {
+        if (token == null) {
+            return channel;
+        }
+        Metadata headers = new Metadata();
+        headers.put(TOKEN, token);
+        return ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(headers));
+    }
+
+    /** Logs in again once if the token has expired, which a long copy can outlast. */
+    private <T> T withFreshToken(Supplier<T> call) {
+        try {
+            return call.get();
+        } catch (StatusRuntimeException e) {
+            if (token == null || e.getStatus().getCode() != Status.Code.UNAUTHENTICATED) {
+                throw e;
+            }
+            authenticate();
+            return call.get();
         }
     }
 
@@ -85,7 +141,7 @@ public final class EtcdConnection implements AutoCloseable {
      */
     public static EtcdConnection open(String address, ClientFiles files) {
         if (address.startsWith(UNIX)) {
-            return unix(address);
+            return unix(address, files.login());
         }
         boolean secure = address.startsWith(SECURE);
         if (!secure && !address.startsWith(PLAIN)) {
@@ -108,10 +164,10 @@ public final class EtcdConnection implements AutoCloseable {
             builder.usePlaintext();
         }
         return new EtcdConnection(
-                address, builder.maxInboundMessageSize(ANSWER_BYTES_MAX).build(), null);
+                address, builder.maxInboundMessageSize(ANSWER_BYTES_MAX).build(), null, files.login());
     }
 
-    private static EtcdConnection unix(String address) {
+    private static EtcdConnection unix(String address, @Nullable EtcdLogin login) {
         File socket = new File(address.substring(UNIX.length()).replaceFirst("^//", ""));
         if (!socket.exists()) {
             throw new Refusal(ExitCode.UNREACHABLE, "NO_SOCKET", "There is no socket " + socket + ".", "");
@@ -126,7 +182,8 @@ public final class EtcdConnection implements AutoCloseable {
                         .usePlaintext()
                         .maxInboundMessageSize(ANSWER_BYTES_MAX)
                         .build(),
-                loop);
+                loop,
+                login);
     }
 
     /** Kine, also as a part of k3s and k8s-dqlite, tells of no member: it has some of etcd's calls. */
@@ -145,11 +202,11 @@ public final class EtcdConnection implements AutoCloseable {
     }
 
     KVGrpc.KVBlockingStub keys() {
-        return KVGrpc.newBlockingStub(channel).withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS);
+        return KVGrpc.newBlockingStub(authenticated()).withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS);
     }
 
     public LeaseGrpc.LeaseBlockingStub leases() {
-        return LeaseGrpc.newBlockingStub(channel).withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS);
+        return LeaseGrpc.newBlockingStub(authenticated()).withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS);
     }
 
     /** As it was granted; asked once for each lease while it lives. 0 for one that is over, or never was. */
@@ -196,7 +253,7 @@ public final class EtcdConnection implements AutoCloseable {
         long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(ABSENCE_SECONDS);
         while (true) {
             try {
-                return call.get();
+                return withFreshToken(call);
             } catch (StatusRuntimeException e) {
                 FailedCall failed = new FailedCall(address, e);
                 if (!failed.isPassing() || System.nanoTime() > deadlineNanos) {

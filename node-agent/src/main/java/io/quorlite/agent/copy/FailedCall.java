@@ -25,6 +25,13 @@ record FailedCall(String address, StatusRuntimeException error) {
     /** What it means for who typed the command. */
     Refusal refusal() {
         String words = words();
+        if (words.equals("etcdserver: user name is empty") || words.startsWith("etcdserver: authentication failed")) {
+            return new Refusal(
+                    ExitCode.TOKEN,
+                    "NOT_ALLOWED",
+                    address + " requires a valid user and password: " + words,
+                    "Use --source-user for import or --target-user for export.");
+        }
         return switch (error.getStatus().getCode()) {
             case UNAVAILABLE ->
                 isOfTls()

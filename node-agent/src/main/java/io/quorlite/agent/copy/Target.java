@@ -58,6 +58,11 @@ public final class Target implements AutoCloseable {
     private long markRevision;
     private long written;
 
+    /** The copy wrote every key whose revision is not higher. The copy's own key stores this number, so that it survives a compaction. */
+    private long ownThrough;
+
+    private boolean followsFinishedCopy;
+
     private Target(EtcdConnection etcd, KeyRange range, Bytes prefix) {
         this.etcd = etcd;
         this.range = range;
@@ -106,6 +111,22 @@ public final class Target implements AutoCloseable {
         }
     }
 
+    /** Lets this copy update the result of a finished copy, and returns true, if no client has changed the target since. */
+    public boolean follow(CopyReceipt finished) {
+        CopyReceipt.Digest digest = new CopyReceipt.Digest();
+        try (Entries present = entries()) {
+            for (Entry entry = present.next(); entry != null; entry = present.next()) {
+                if (entry.revision() > finished.revision()) {
+                    return false;
+                }
+                digest.add(entry);
+            }
+        }
+        followsFinishedCopy = digest.hex().equals(finished.digest());
+        ownThrough = followsFinishedCopy ? finished.revision() : 0;
+        return followsFinishedCopy;
+    }
+
     private Refusal notEmpty(RangeResponse some, String otherwise) {
         return new Refusal(
                 ExitCode.CONFLICT,
@@ -121,16 +142,19 @@ public final class Target implements AutoCloseable {
     void begin() {
         KeyValue mark = mark();
         if (mark == null) {
-            requireEmpty("");
+            if (!followsFinishedCopy) {
+                requireEmpty("");
+            }
             RangeRequest.Builder all = EtcdConnection.range(range);
             TxnRequest first = TxnRequest.newBuilder()
                     .addCompare(Compare.newBuilder()
                             .setKey(all.getKey())
                             .setRangeEnd(all.getRangeEnd())
-                            .setTarget(Compare.CompareTarget.CREATE)
-                            .setCreateRevision(0))
+                            .setTarget(Compare.CompareTarget.MOD)
+                            .setResult(Compare.CompareResult.LESS)
+                            .setModRevision(ownThrough + 1))
                     .addCompare(unchanged(0))
-                    .addSuccess(putting(markKey, text(run, 0), 0))
+                    .addSuccess(putting(markKey, text(0), 0))
                     .build();
             etcd.patiently(() -> etcd.keys().txn(first));
             mark = mark();
@@ -139,7 +163,26 @@ public final class Target implements AutoCloseable {
             throw new Refusal(
                     ExitCode.CONFLICT, "NOT_EMPTY", "Somebody else begins to write to " + etcd.name() + ".", "");
         }
-        markRevision = mark.getModRevision();
+        String[] words = mark.getValue().toStringUtf8().split(" ", -1);
+        boolean first = words.length > 1 && words[1].equals("0") && mark.getVersion() == 1;
+        long stored = words.length > 2 && words[2].matches("\\d{1,18}")
+                ? Long.parseLong(words[2])
+                : 0; // release 0.2 stored none
+        ownThrough = first ? mark.getModRevision() : stored; // the first transaction checked all keys
+        committed(mark.getModRevision());
+    }
+
+    private void committed(long revision) {
+        markRevision = revision;
+        if (revision == ownThrough + 1) {
+            ownThrough = revision;
+        }
+    }
+
+    /** Records that the copy wrote every key up to {@code revision}, as a comparison has found. */
+    void confirmThrough(long revision) {
+        ownThrough = Math.max(ownThrough, revision);
+        send();
     }
 
     /** All keys but the copy's own. */
@@ -164,8 +207,15 @@ public final class Target implements AutoCloseable {
         };
     }
 
-    /** Whether this copy wrote what is there: its own key was written in the same revision. */
+    /**
+     * Returns whether this copy wrote the entry, which is so if the copy's own key was written in the same revision.
+     *
+     * @throws Refusal if a compaction has removed the evidence
+     */
     boolean wrote(Entry entry) {
+        if (entry.revision() <= ownThrough || entry.revision() == markRevision) {
+            return true;
+        }
         RangeRequest then = RangeRequest.newBuilder()
                 .setKey(markKey)
                 .setRevision(entry.revision())
@@ -176,7 +226,13 @@ public final class Target implements AutoCloseable {
                 return mark.getKvsCount() == 1 && mark.getKvs(0).getModRevision() == entry.revision();
             } catch (StatusRuntimeException e) {
                 if (e.getStatus().getCode() == Status.Code.OUT_OF_RANGE) {
-                    return false; // somebody had it compacted, who is not this copy
+                    throw new Refusal(
+                            ExitCode.CONFLICT,
+                            "WRITTEN_TO",
+                            "Another client has written to " + etcd.name()
+                                    + " during the copy, and its history was compacted, so the copy"
+                                    + " cannot tell whether it wrote " + entry.name() + ". Nothing was overwritten.",
+                            "Copy again into an empty target.");
                 }
                 throw e;
             }
@@ -249,13 +305,17 @@ public final class Target implements AutoCloseable {
     /** Sends what waits; returns when it is durable. */
     void flush() {
         if (batch.getSuccessCount() > 0) {
-            TxnRequest transaction = batch.addCompare(unchanged(markRevision))
-                    .addSuccess(putting(markKey, text(run, ++written), 0))
-                    .build();
-            batch = TxnRequest.newBuilder();
-            batchBytes = 0;
-            markRevision = commit(transaction, written);
+            send();
         }
+    }
+
+    private void send() {
+        TxnRequest transaction = batch.addCompare(unchanged(markRevision))
+                .addSuccess(putting(markKey, text(++written), 0))
+                .build();
+        batch = TxnRequest.newBuilder();
+        batchBytes = 0;
+        committed(commit(transaction, written));
     }
 
     /** Takes the copy's own key away: from now on the store is like any other. */
@@ -282,7 +342,7 @@ public final class Target implements AutoCloseable {
                 return answer.getHeader().getRevision();
             }
             KeyValue mark = mark(); // the answer to an attempt before may have been lost
-            if (mark == null ? number == -1 : mark.getValue().equals(text(run, number))) {
+            if (mark == null ? number == -1 : mark.getValue().equals(text(number))) {
                 return mark == null ? answer.getHeader().getRevision() : mark.getModRevision();
             }
             throw new Refusal(
@@ -313,8 +373,8 @@ public final class Target implements AutoCloseable {
         return answer.getKvsCount() == 0 ? null : answer.getKvs(0);
     }
 
-    private static ByteString text(String run, long number) {
-        return ByteString.copyFromUtf8(run + " " + number);
+    private ByteString text(long number) {
+        return ByteString.copyFromUtf8(run + " " + number + " " + ownThrough);
     }
 
     @Override

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.quorlite.agent.refusal.Refusal;
+import io.quorlite.auth.AuthChange;
+import io.quorlite.auth.Caller;
+import io.quorlite.datastore.Accounts;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyValue;
 import io.quorlite.testing.SingleJdk;
@@ -12,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
@@ -221,6 +225,74 @@ class CopierTest {
             Source source = new LongSource(first, () -> to.stored().containsKey(Bytes.utf8("first")));
 
             assertThat(new Copier(source, target).copy(SILENT)).isEqualTo(1);
+        }
+    }
+
+    /** Copies again if {@code finished} allows it, and returns the new receipt. */
+    private CopyReceipt copyAll(@Nullable CopyReceipt finished) {
+        try (Source source = from.source();
+                Target target = to.target()) {
+            if (finished != null) {
+                assertThat(target.follow(finished)).isTrue();
+            }
+            Copier copier = new Copier(source, target);
+            copier.copy(SILENT);
+            assertThat(copier.compare(SILENT).isEqual()).isTrue();
+            copier.finish();
+            return Objects.requireNonNull(copier.receipt());
+        }
+    }
+
+    private void compactTarget() {
+        to.store().compact(to.store().revision(), true).join();
+    }
+
+    @Test
+    void aFinishedCopyCanBeRepeatedUntilAClientChangesTheTarget() {
+        from.putAll("key", 200, "first");
+        CopyReceipt first = copyAll(null);
+        from.put("key1", "second");
+        from.delete("key2");
+        compactTarget();
+
+        CopyReceipt second = copyAll(first);
+
+        assertThat(values(to)).isEqualTo(values(from));
+        to.delete("key3");
+        try (Target target = to.target()) {
+            assertThat(target.follow(second)).isFalse();
+        }
+    }
+
+    @Test
+    void anUnfinishedCopyContinuesAfterTheTargetWasCompacted() {
+        from.putAll("key", 400, "first");
+        try (Source source = from.source();
+                Target target = to.target()) {
+            new Copier(source, target).copy(SILENT);
+        }
+        from.put("key1", "second");
+        compactTarget();
+
+        copyAll(null);
+
+        assertThat(values(to)).isEqualTo(values(from));
+    }
+
+    @Test
+    void logsInToASourceWithAuthentication() {
+        from.put("key", "value");
+        Accounts accounts = from.store().client(Caller.HOST).accounts();
+        accounts.change(AuthChange.addUser("root", "$2a$04$abcdefghijklmnopqrstuu2r9OfJnfCsdneAXAGHnS4UpFFP8WIrW"))
+                .join();
+        accounts.change(AuthChange.grantRole("root", "root")).join();
+        accounts.change(AuthChange.enable()).join();
+
+        assertThatThrownBy(() -> from.connect(new EtcdLogin("root", "wrong")))
+                .hasMessageContaining("valid user and password");
+        try (Source source = new EtcdSource(from.connect(new EtcdLogin("root", "secret")), Bytes.EMPTY);
+                Target target = to.target()) {
+            assertThat(new Copier(source, target).copy(SILENT)).isOne();
         }
     }
 

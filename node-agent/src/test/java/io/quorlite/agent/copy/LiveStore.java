@@ -15,6 +15,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** A store of one member that speaks etcd's protocol, in this process. */
 public final class LiveStore implements AutoCloseable {
@@ -33,7 +34,11 @@ public final class LiveStore implements AutoCloseable {
     }
 
     public EtcdConnection connect() {
-        return EtcdConnection.open("http://127.0.0.1:" + server.port(), new ClientFiles("--", null, null, null));
+        return connect(null);
+    }
+
+    EtcdConnection connect(@Nullable EtcdLogin login) {
+        return EtcdConnection.open("http://127.0.0.1:" + server.port(), new ClientFiles("--", null, null, null, login));
     }
 
     Source source() {

@@ -1,0 +1,69 @@
+package io.quorlite.agent.copy;
+
+import io.quorlite.files.DurableFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state in which a finished copy left its target. The same command may copy again as long as the target is in that state.
+ *
+ * @param revision the target's revision when it was compared
+ * @param digest SHA-256 over the names and revisions of the target's keys without a lease; leased keys may expire meanwhile
+ */
+public record CopyReceipt(long revision, String digest) {
+    /** Returns the file in {@code directory} for the copy that {@code description} identifies. */
+    public static Path file(Path directory, String description) {
+        Digest name = new Digest();
+        name.sha256.update(description.getBytes(StandardCharsets.UTF_8));
+        return directory.resolve("copy-" + name.hex().substring(0, 16));
+    }
+
+    /** Returns null if the file is missing or is not a receipt. */
+    public static @Nullable CopyReceipt read(Path file) throws IOException {
+        String text = Files.exists(file)
+                ? Files.readString(file, StandardCharsets.ISO_8859_1).strip()
+                : "";
+        int blank = text.indexOf(' ');
+        return text.matches("\\d{1,18} [0-9a-f]{64}")
+                ? new CopyReceipt(Long.parseLong(text.substring(0, blank)), text.substring(blank + 1))
+                : null;
+    }
+
+    public void write(Path file) throws IOException {
+        DurableFile.replace(file, revision + " " + digest + "\n");
+    }
+
+    /** Computes the digest from the target's keys, in key order. */
+    static final class Digest {
+        private final MessageDigest sha256;
+
+        Digest() {
+            try {
+                sha256 = MessageDigest.getInstance("SHA-256");
+            } catch (NoSuchAlgorithmException e) {
+                throw new AssertionError("every JDK has SHA-256", e);
+            }
+        }
+
+        void add(Entry entry) {
+            if (!entry.isLeased()) {
+                sha256.update(ByteBuffer.allocate(Long.BYTES + Integer.BYTES)
+                        .putLong(entry.revision())
+                        .putInt(entry.key().size())
+                        .array());
+                sha256.update(entry.key().asReadOnlyByteBuffer());
+            }
+        }
+
+        String hex() {
+            return HexFormat.of().formatHex(sha256.digest());
+        }
+    }
+}
