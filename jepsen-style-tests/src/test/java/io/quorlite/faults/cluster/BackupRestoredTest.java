@@ -2,8 +2,11 @@ package io.quorlite.faults.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorlite.backup.EncryptedBackup;
+import io.quorlite.backup.Passphrase;
 import io.quorlite.faults.Command;
 import io.quorlite.faults.Waiting;
+import io.quorlite.sqlite.Pace;
 import io.quorlite.testing.Effort;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
@@ -73,7 +76,7 @@ class BackupRestoredTest {
     private static void aWatchFromBeforeIsToldSo(AgentNode node) throws Exception {
         try (OpenWatch watch = new OpenWatch(node)) {
             Waiting.until("the watch's end", Duration.ofSeconds(60), () -> watch.ended() != null);
-            assertThat(watch.ended()).startsWith("compacted to 10000");
+            assertThat(watch.ended()).matches("compacted to \\d{10,}");
         }
     }
 
@@ -98,8 +101,17 @@ class BackupRestoredTest {
                 .contains("Would move", "Nothing was changed.");
         assertThat(directories(cluster, "n1")).containsExactly("n1");
 
-        n1.ok("restore", backup.toString(), "--yes");
+        Path passphrase = Files.writeString(cluster.folder().resolve("passphrase"), "correct horse battery staple\n");
+        Path encrypted = n1.directory().resolve("inside.db.enc");
+        EncryptedBackup.encrypt(backup, encrypted, Passphrase.in(passphrase), Pace.full());
+        n1.ok("restore", encrypted.toString(), "--yes", "--passphrase-file", passphrase.toString());
 
+        try (Stream<Path> files = Files.walk(
+                cluster.folder().resolve(directories(cluster, "n1.old-").get(0)))) {
+            assertThat(files)
+                    .as("plaintext in the old directory")
+                    .noneMatch(file -> file.toString().contains("decrypted-"));
+        }
         n1.forgetChannel();
         assertThat(n1.stored()).isEqualTo(stored);
         assertThat(n1.members()).containsExactly("n1");

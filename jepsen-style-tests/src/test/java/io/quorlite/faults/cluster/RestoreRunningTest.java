@@ -40,9 +40,10 @@ class RestoreRunningTest {
                 assertThat(n1.exits(AgentNode.REFUSED, restoring).err()).contains("n3 does not answer");
                 assertThat(watch.ended()).as("nothing was changed").isNull();
 
-                restored = Long.parseLong(n1.ok("restore", backup.toString(), "--yes", "--force", "-o", "quiet")
-                        .out()
-                        .strip());
+                restored = Long.parseLong(
+                        n1.ok("restore", backup.toString(), "--yes", "--without-unreachable", "-o", "quiet")
+                                .out()
+                                .strip());
 
                 Waiting.until("the watch's end", Duration.ofSeconds(30), () -> watch.ended() != null);
                 assertThat(watch.ended()).isEqualTo("compacted to " + restored);

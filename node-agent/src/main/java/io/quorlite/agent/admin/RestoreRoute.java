@@ -4,12 +4,14 @@ import io.quorlite.agent.refusal.ExitCode;
 import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.backup.BackupFacts;
 import io.quorlite.backup.DamagedBackupException;
+import io.quorlite.backup.RestoreOptions;
 import io.quorlite.backup.RestoreProgress;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.function.LongConsumer;
 
 /** Has the running cluster take the data of a backup that a client sends. Whoever goes before the end has changed nothing. */
@@ -46,10 +48,37 @@ public final class RestoreRoute {
             throw new Refusal(ExitCode.USAGE, "MALFORMED", "What the backup is was not said as a whole.", "");
         }
         try {
-            return store.planRestore(backup);
+            return store.planRestore(backup, options(request));
+        } catch (IllegalArgumentException e) {
+            throw invalidBump(e);
         } catch (DatastoreException e) {
             throw refusal(e);
         }
+    }
+
+    /** Returns the query that passes {@code options} to {@link #PATH} or {@link #PLAN}. */
+    public static String query(RestoreOptions options) {
+        // Release 0.2 knows only "force", which stands for all overrides.
+        boolean all = options.otherCluster() && options.unreachableMembers() && options.beforeFinalize();
+        return "?force=" + all + "&otherCluster=" + options.otherCluster() + "&unreachableMembers="
+                + options.unreachableMembers() + "&beforeFinalize=" + options.beforeFinalize() + "&bumpRevision="
+                + options.bumpRevision();
+    }
+
+    private static RestoreOptions options(AdminRequest request) {
+        boolean all = request.flag("force");
+        return new RestoreOptions(
+                all || request.flag("otherCluster"),
+                all || request.flag("unreachableMembers"),
+                all || request.flag("beforeFinalize"),
+                Long.parseLong(request.query()
+                        .getOrDefault("bumpRevision", List.of("0"))
+                        .get(0)));
+    }
+
+    /** Returns the error for a revision bump that is not a number or is out of range. */
+    public static Refusal invalidBump(IllegalArgumentException e) {
+        return new Refusal(ExitCode.USAGE, "MALFORMED", "--bump-revision: " + e.getMessage() + ".", "");
     }
 
     private Object progress() {
@@ -58,9 +87,11 @@ public final class RestoreRoute {
 
     private Object restore(AdminRequest request, Path file) throws IOException {
         try {
-            long revision = store.restoreCluster(file, request.flag("force"), sentBytes -> requireClient(file));
+            long revision = store.restoreCluster(file, options(request), sentBytes -> requireClient(file));
             restored.accept(revision);
             return new Restored(revision);
+        } catch (IllegalArgumentException e) {
+            throw invalidBump(e);
         } catch (DamagedBackupException e) {
             throw new Refusal(
                     ExitCode.CORRUPTION, "DAMAGED_BACKUP", "The backup cannot be used: " + e.getMessage() + ".", "");

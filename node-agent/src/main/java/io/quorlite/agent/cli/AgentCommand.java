@@ -65,9 +65,17 @@ abstract class AgentCommand implements Callable<Integer> {
 
     /** The directory of the node that is meant. */
     DataFolder folder() {
-        return global.dataDirectory == null
+        if (global.dataDirectory != null) {
+            return new DataFolder(global.dataDirectory);
+        }
+        return makesNode()
                 ? DataFolder.byDefault(System.getenv())
-                : new DataFolder(global.dataDirectory);
+                : DataFolder.ofExistingNode(System.getenv(), DataFolder.OF_RUN);
+    }
+
+    /** Returns whether the command creates a node, rather than addressing an existing one. */
+    boolean makesNode() {
+        return false;
     }
 
     Duration timeout(Duration otherwise) {

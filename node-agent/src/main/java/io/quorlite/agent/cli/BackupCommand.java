@@ -2,6 +2,7 @@ package io.quorlite.agent.cli;
 
 import io.quorlite.agent.admin.AdminClient;
 import io.quorlite.agent.admin.BackupRoute;
+import io.quorlite.agent.admin.NodeStatus;
 import io.quorlite.agent.backup.BackupSettings;
 import io.quorlite.agent.config.Sizes;
 import io.quorlite.agent.refusal.Diagnosis;
@@ -12,6 +13,7 @@ import io.quorlite.backup.BackupFile;
 import io.quorlite.backup.DamagedBackupException;
 import io.quorlite.backup.EncryptedBackup;
 import io.quorlite.backup.Passphrase;
+import io.quorlite.datastore.DatabaseStatus;
 import io.quorlite.files.DurableFile;
 import io.quorlite.sqlite.Pace;
 import java.io.EOFException;
@@ -151,6 +153,7 @@ final class BackupCommand extends GroupCommand {
                 progress.done("backup made", verified.content());
                 progress.done(
                         passphrase == null ? "verified" : "encrypted", Sizes.words(verified.bytes()) + " in " + target);
+                noteOmitted(node, progress);
                 progress.result("Backup", verified.fields(target));
                 if (global.output == OutputForm.QUIET) {
                     out().println(target);
@@ -167,6 +170,23 @@ final class BackupCommand extends GroupCommand {
             ProgressLines progress = new ProgressLines(global.output, err());
             long bytes = download(node, new FileOutputStream(FileDescriptor.out), progress);
             progress.done("backup sent", Sizes.words(bytes));
+            noteOmitted(node, progress);
+        }
+
+        private void noteOmitted(AdminClient node, ProgressLines progress) {
+            if (format != BackupFormat.ETCD) {
+                return;
+            }
+            List<DatabaseStatus> databases =
+                    node.get("/v1/node", NodeStatus.class, timeout(LIMIT)).databases();
+            if (databases != null) {
+                progress.done(
+                        "NOT included",
+                        "SQL databases, which etcd's format cannot hold: "
+                                + RestoreChanges.names(databases.stream()
+                                        .map(DatabaseStatus::name)
+                                        .toList()));
+            }
         }
 
         private long download(AdminClient node, OutputStream out, ProgressLines progress) {

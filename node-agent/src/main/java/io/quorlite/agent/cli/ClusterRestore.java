@@ -10,8 +10,10 @@ import io.quorlite.agent.refusal.ExitCode;
 import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.backup.BackupFile;
 import io.quorlite.backup.EtcdSnapshot;
+import io.quorlite.backup.RestoreOptions;
 import io.quorlite.backup.RestorePlan;
 import io.quorlite.backup.RestoreProgress;
+import io.quorlite.backup.StoreContents;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -20,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -52,62 +55,70 @@ final class ClusterRestore {
         this.progress = new ProgressLines(command);
     }
 
-    ExitCode run(boolean dryRun, boolean force) throws IOException, InterruptedException {
+    ExitCode run(boolean dryRun, RestoreOptions options) throws IOException, InterruptedException {
         VerifiedFile backup = VerifiedFile.of(file);
-        String answer = node.call("POST", RestoreRoute.PLAN, backup.facts(), command.timeout(CALL));
+        String answer = node.call(
+                "POST", RestoreRoute.PLAN + RestoreRoute.query(options), BackupFile.facts(file), command.timeout(CALL));
         RestorePlan plan = Json.read(answer, RestorePlan.class);
-        require(plan, force);
+        require(plan, options);
+        StoreContents current = plan.current();
+        List<String> changes = current == null
+                ? List.of("The node runs release 0.2 and cannot list the changes to users and SQL databases.")
+                : RestoreChanges.ofRunning(current, StoreContents.of(file));
         if (dryRun) {
             progress.done("backup is whole", backup.content());
-            foretell(plan, backup);
+            foretell(plan, backup, changes);
             return ExitCode.OK;
         }
+        changes.forEach(progress::say);
         Confirmation.ask(
                 command,
                 "Replace the " + keys(plan.currentKeys()) + " of the running cluster by the data of " + named + "?");
-        long revision = Json.read(send(force), RestoreRoute.Restored.class).revision();
+        long revision = Json.read(send(options), RestoreRoute.Restored.class).revision();
         progress.done("backup restored", backup.content());
-        report(revision, plan, backup);
+        report(revision, plan, backup, changes);
         return ExitCode.OK;
     }
 
-    private static void require(RestorePlan plan, boolean force) {
+    private static void require(RestorePlan plan, RestoreOptions options) {
+        if (plan.current() == null && options.bumpRevision() > 0) {
+            throw new Refusal(
+                    ExitCode.USAGE,
+                    "--bump-revision: the node runs release 0.2, which would ignore it; upgrade the node first");
+        }
         if (!plan.obstacles().isEmpty()) {
             throw new Refusal(
                     ExitCode.NO_SPACE, "NO_SPACE", "Refused: " + String.join("; ", plan.obstacles()) + ".", "");
         }
-        if (!plan.sameCluster() && !force) {
+        if (!plan.sameCluster() && !options.otherCluster()) {
             throw new Refusal(
                     ExitCode.REFUSED_UNSAFE,
                     "OTHER_CLUSTER",
                     "Refused: the backup is one of another cluster, or of this one before it was made anew.",
-                    "If it is the right one: --force");
+                    "If it is the right one: --other-cluster");
         }
-        if (!plan.silent().isEmpty() && !force) {
+        if (!plan.silent().isEmpty() && !options.unreachableMembers()) {
             throw new Refusal(
                     ExitCode.REFUSED_UNSAFE,
                     "NODE_SILENT",
                     "Refused: " + String.join(", ", plan.silent())
                             + " does not answer. It does not run, or its version cannot do this.",
-                    "Start or upgrade it. If it only does not run, it gets the data when it does: --force");
+                    "Start or upgrade it. If it is only stopped, it loads the data when it starts: --without-unreachable");
         }
     }
 
-    private void foretell(RestorePlan plan, VerifiedFile backup) throws IOException {
+    private void foretell(RestorePlan plan, VerifiedFile backup, List<String> changes) throws IOException {
         boolean countable = !EtcdSnapshot.isOne(file);
         long keys = countable ? BackupFile.keys(file) : 0;
         progress.say("Would replace the " + keys(plan.currentKeys()) + " of the running cluster, at revision "
                 + plan.currentRevision() + ", by " + (countable ? "the " + keys : "those") + " of the backup ("
                 + Sizes.words(backup.bytes())
                 + "), on all nodes. What was written after revision " + backup.revision()
-                + " would be gone. Revisions would go on at " + plan.revision()
+                + " would be gone. Revisions would continue at about " + plan.revision()
                 + ", and older ones count as compacted.");
-        if (!backup.databases().isEmpty()) {
-            progress.say("The cluster's SQL databases would be those of the backup: "
-                    + String.join(", ", backup.databases()) + ".");
-        }
+        changes.forEach(progress::say);
         progress.say("Nothing was changed.");
-        Map<String, Object> result = result(true, plan.revision(), plan, backup);
+        Map<String, Object> result = result(true, plan.revision(), plan, backup, changes);
         if (countable) {
             result.put("keys", keys);
         }
@@ -115,17 +126,18 @@ final class ClusterRestore {
         progress.result("Restoration", result);
     }
 
-    private void report(long revision, RestorePlan plan, VerifiedFile backup) {
+    private void report(long revision, RestorePlan plan, VerifiedFile backup, List<String> changes) {
         progress.say("The cluster goes on at revision " + revision + ".");
         progress.say("What was there before is a backup on each node, in its data directory: db/before-" + revision
                 + ".db. To have it back, restore that file. The last three are kept.");
-        progress.result("Restoration", result(false, revision, plan, backup));
+        progress.result("Restoration", result(false, revision, plan, backup, changes));
         if (command.global.output == OutputForm.QUIET) {
             command.out().println(revision);
         }
     }
 
-    private static Map<String, Object> result(boolean dryRun, long revision, RestorePlan plan, VerifiedFile backup) {
+    private static Map<String, Object> result(
+            boolean dryRun, long revision, RestorePlan plan, VerifiedFile backup, List<String> changes) {
         Map<String, Object> result = new LinkedHashMap<>();
         result.put("type", "result");
         result.put("dryRun", dryRun);
@@ -133,6 +145,7 @@ final class ClusterRestore {
         result.put("backupRevision", backup.revision());
         result.put("replacedRevision", plan.currentRevision());
         result.put("replacedKeys", plan.currentKeys());
+        result.put("changes", changes);
         return result;
     }
 
@@ -141,9 +154,9 @@ final class ClusterRestore {
     }
 
     /** Shows how far it is meanwhile, as the node's answer comes with the end. */
-    private String send(boolean force) throws InterruptedException {
+    private String send(RestoreOptions options) throws InterruptedException {
         AtomicLong sent = new AtomicLong();
-        String path = RestoreRoute.PATH + (force ? "?force=true" : "");
+        String path = RestoreRoute.PATH + RestoreRoute.query(options);
         CompletableFuture<String> answer = CompletableFuture.supplyAsync(
                 () -> node.upload("POST", path, new Sent(file, sent), command.timeout(LIMIT)));
         while (true) {

@@ -36,7 +36,9 @@ final class DecryptedFile implements AutoCloseable {
         }
         Passphrase passphrase = BackupCommand.passphrase(passphraseFile);
         Path parent = Objects.requireNonNull(file.toAbsolutePath().getParent());
-        Path directory = Files.createTempDirectory(parent, "decrypted-");
+        Path directory = Files.isWritable(parent)
+                ? Files.createTempDirectory(parent, "decrypted-")
+                : Files.createTempDirectory("decrypted-"); // backups are often on read-only media
         directory.toFile().deleteOnExit();
         DecryptedFile decrypted =
                 new DecryptedFile(directory.resolve(Objects.requireNonNull(file.getFileName())), directory);

@@ -47,6 +47,11 @@ final class InitCommand extends AgentCommand {
     @Nullable Path caKey;
 
     @Override
+    boolean makesNode() {
+        return true;
+    }
+
+    @Override
     ExitCode execute() throws Exception {
         long startNanos = System.nanoTime();
         DataFolder folder = folder();
@@ -91,6 +96,7 @@ final class InitCommand extends AgentCommand {
     private void requireNew(DataFolder folder) throws IOException {
         folder.requireAccess();
         RestoredFolder.finishReplacing(folder);
+        folder.requireNotOfEtcd();
         if (folder.isInitialised()) {
             throw new Refusal(
                     ExitCode.CONFLICT,

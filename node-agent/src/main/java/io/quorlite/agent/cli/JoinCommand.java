@@ -87,6 +87,11 @@ final class JoinCommand extends AgentCommand {
     boolean noStart;
 
     @Override
+    boolean makesNode() {
+        return true;
+    }
+
+    @Override
     ExitCode execute() throws Exception {
         long startNanos = System.nanoTime();
         JoinToken parsed = TokenText.parse(text());
@@ -95,16 +100,15 @@ final class JoinCommand extends AgentCommand {
         folder.requireAccess();
         OldData.finishReplacing(folder);
         RestoredFolder.finishReplacing(folder);
-        boolean replaces = reset && Files.exists(folder.root());
+        folder.requireNotOfEtcd();
+        boolean replaces = reset && OldData.exists(folder);
         if (!reset) {
             OldData.requireNone(folder, parsed.clusterId());
         }
         if (!dryRun) {
             OldData.requireStopped(folder, reset);
         }
-        if (replaces) {
-            OldData.requireMovable(folder);
-        }
+
         // What was there before stays in its place until the cluster has said yes.
         DataFolder made = replaces ? OldData.besides(folder) : folder;
         NodeSetup setup = NodeSetup.of(made, options.given(this));
@@ -236,7 +240,9 @@ final class JoinCommand extends AgentCommand {
         pki.forgetJoinKeys();
         Files.deleteIfExists(folder.pki());
         try {
-            Files.deleteIfExists(folder.root());
+            if (!InPlaceMove.isNeeded(folder.root())) {
+                Files.deleteIfExists(folder.root());
+            }
         } catch (java.nio.file.DirectoryNotEmptyException e) {
             return; // it was there before, with what is not ours
         }

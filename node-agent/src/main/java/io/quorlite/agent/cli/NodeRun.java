@@ -30,9 +30,10 @@ record NodeRun(
      * @param warnings null to keep them
      */
     ExitCode execute(PrintWriter out, @Nullable PrintWriter warnings) throws Exception {
-        Path directory = settings.dataDirectory(dataDirectory, Path.of("data"));
+        Path directory = settings.dataDirectory(dataDirectory, DataFolder.OF_RUN);
         DataFolder folder = new DataFolder(directory);
         RestoredFolder.finishReplacing(folder);
+        folder.requireNotOfEtcd();
         Configuration configuration = settings.load(folder, warnings);
         AgentLogging.setForm(configuration);
         if (configuration.isSecured() && !folder.isInitialised()) {

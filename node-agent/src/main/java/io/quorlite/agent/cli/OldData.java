@@ -16,6 +16,7 @@ import java.time.LocalDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** What was in a data directory before: it is never deleted, and only moved aside when that was asked for. */
 final class OldData {
@@ -43,7 +44,7 @@ final class OldData {
                     ExitCode.CONFLICT,
                     "DATA_PRESENT",
                     "Node has data of cluster " + cluster(folder) + ". Refusing to join. Use --reset to move it to "
-                            + folder.root() + ".old-<timestamp>",
+                            + folder.root() + (InPlaceMove.isNeeded(folder.root()) ? "/" : ".") + "old-<timestamp>",
                     "");
         }
     }
@@ -60,23 +61,31 @@ final class OldData {
         }
     }
 
-    /** Where a node is made while the old one's data is still in its place. */
-    static DataFolder besides(DataFolder folder) {
-        return new DataFolder(folder.root().resolveSibling(folder.root().getFileName() + ".joining"));
+    /** Returns the directory in which a joining node is prepared while the old node's data is still in place. */
+    static DataFolder besides(DataFolder folder) throws IOException {
+        return besides(folder, ".joining");
     }
 
-    /** Looked at before a cluster is asked: whoever was let in must find room. */
-    static void requireMovable(DataFolder folder) throws IOException {
-        Path parent = folder.root().getParent();
-        if (parent == null
-                || !Files.isWritable(parent)
-                || !Files.getFileStore(parent).equals(Files.getFileStore(folder.root()))) {
-            throw new Refusal(
-                    ExitCode.CONFLICT,
-                    "NOT_MOVABLE",
-                    folder.root()
-                            + " cannot be moved aside: it is a mount point, or the directory above may not be changed.",
-                    "Move what is in it by hand, and join without --reset.");
+    /** Returns a directory on the same disk: a sibling with {@code suffix}, or a subdirectory if the folder cannot be renamed. */
+    static DataFolder besides(DataFolder folder, String suffix) throws IOException {
+        Path root = folder.root();
+        return new DataFolder(
+                InPlaceMove.isNeeded(root) ? root.resolve(suffix) : root.resolveSibling(root.getFileName() + suffix));
+    }
+
+    /** Returns whether {@link #moveAside} has anything to move. */
+    static boolean exists(DataFolder folder) throws IOException {
+        return InPlaceMove.isNeeded(folder.root())
+                ? InPlaceMove.hasEntries(folder.root())
+                : Files.exists(folder.root());
+    }
+
+    /** Finishes an interrupted replacement inside a directory that cannot be renamed. */
+    static void finishInPlace(DataFolder folder) throws IOException {
+        if (InPlaceMove.isInterrupted(folder.root())) {
+            try (DirectoryLock alone = lock(folder)) {
+                InPlaceMove.finish(folder.root());
+            }
         }
     }
 
@@ -85,6 +94,9 @@ final class OldData {
      * one is back.
      */
     static Path replace(DataFolder folder, DataFolder made) throws IOException {
+        if (InPlaceMove.isNeeded(folder.root())) {
+            return moveInPlace(folder, made.root());
+        }
         Path aside = moveAside(folder);
         try {
             DurableFile.rename(made.root(), folder.root());
@@ -107,7 +119,7 @@ final class OldData {
 
     /** For a person who wants the old data after all. */
     static String wayBack(DataFolder folder, Path aside) {
-        return "mv " + NodeNamed.quoted(aside.toString()) + " "
+        return "mv " + NodeNamed.quoted(aside.toString()) + (aside.startsWith(folder.root()) ? "/* " : " ")
                 + NodeNamed.quoted(folder.root().toString());
     }
 
@@ -116,8 +128,10 @@ final class OldData {
      * a process id that is known here, has it.
      */
     static Path moveAside(DataFolder folder) throws IOException {
-        String time = LocalDateTime.now().format(DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss", Locale.ROOT));
-        Path aside = folder.root().resolveSibling(folder.root().getFileName() + ".old-" + time);
+        if (InPlaceMove.isNeeded(folder.root())) {
+            return moveInPlace(folder, null);
+        }
+        Path aside = unused(folder.root().resolveSibling(folder.root().getFileName() + ".old-"));
         try (DirectoryLock alone = lock(folder)) {
             return Files.move(folder.root(), aside, StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
@@ -125,8 +139,26 @@ final class OldData {
                     ExitCode.INTERNAL_ERROR,
                     "NOT_MOVED",
                     folder.root() + " cannot be moved to " + aside + ": " + e.getMessage(),
-                    "If it is a mount point, move what is in it by hand.");
+                    "Move its contents away by hand.");
         }
+    }
+
+    private static Path moveInPlace(DataFolder folder, @Nullable Path made) throws IOException {
+        Path aside = unused(folder.root().resolve("old-"));
+        try (DirectoryLock alone = lock(folder)) {
+            InPlaceMove.run(folder.root(), aside, made);
+        }
+        return aside;
+    }
+
+    /** Appends the time to {@code prefix}, and a number if that name is taken. */
+    private static Path unused(Path prefix) {
+        String name = prefix + LocalDateTime.now().format(DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss", Locale.ROOT));
+        Path path = Path.of(name);
+        for (int number = 2; Files.exists(path); number++) {
+            path = Path.of(name + "-" + number);
+        }
+        return path;
     }
 
     private static DirectoryLock lock(DataFolder folder) {

@@ -5,7 +5,6 @@ import io.quorlite.agent.config.DataFolder;
 import io.quorlite.agent.node.Background;
 import io.quorlite.agent.refusal.ExitCode;
 import io.quorlite.agent.refusal.Refusal;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -28,7 +27,8 @@ final class ResetCommand extends AgentCommand {
     ExitCode execute() throws Exception {
         DataFolder folder = folder();
         folder.requireAccess();
-        if (!Files.exists(folder.root())) {
+        OldData.finishInPlace(folder);
+        if (!OldData.exists(folder)) {
             out().println("there is nothing in " + folder.root());
             return ExitCode.OK;
         }

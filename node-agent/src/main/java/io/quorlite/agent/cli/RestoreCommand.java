@@ -1,6 +1,7 @@
 package io.quorlite.agent.cli;
 
 import io.quorlite.agent.admin.NodeStatus;
+import io.quorlite.agent.admin.RestoreRoute;
 import io.quorlite.agent.config.DataFolder;
 import io.quorlite.agent.config.Key;
 import io.quorlite.agent.node.Background;
@@ -9,17 +10,22 @@ import io.quorlite.agent.node.Peers;
 import io.quorlite.agent.refusal.ExitCode;
 import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.backup.Backup;
+import io.quorlite.backup.BackupFacts;
 import io.quorlite.backup.BackupFile;
 import io.quorlite.backup.DamagedBackupException;
-import io.quorlite.backup.EtcdSnapshot;
+import io.quorlite.backup.RestoreOptions;
+import io.quorlite.backup.RestoreRevision;
+import io.quorlite.backup.StoreContents;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.LogPosition;
 import io.quorlite.datastore.QuorumLoss;
 import io.quorlite.directory.StoppedDirectory;
 import io.quorlite.replication.Member;
+import io.quorlite.sqlite.StorageException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,12 +57,38 @@ final class RestoreCommand extends AgentCommand {
     @Option(names = "--dry-run", description = "Say what would be done, and change nothing.")
     boolean dryRun;
 
+    @Option(names = "--other-cluster", description = "Accept another cluster's backup in a running cluster.")
+    boolean otherCluster;
+
+    @Option(
+            names = "--without-unreachable",
+            description =
+                    "Restore a running cluster although a node does not respond. That node loads the data when it returns.")
+    boolean withoutUnreachable;
+
+    @Option(
+            names = "--before-finalize",
+            description =
+                    "Restore a running cluster whose upgrade from 0.1 is not finalized. The cluster cannot roll back afterwards.")
+    boolean beforeFinalize;
+
+    @Option(
+            names = "--others-running",
+            description =
+                    "Restore a stopped node although other members of its cluster still run. They continue as the old cluster.")
+    boolean othersRunning;
+
     @Option(
             names = "--force",
-            description =
-                    "Also where other members of a stopped node's cluster still run, where one of a running cluster"
-                            + " does not answer, and with another cluster's backup.")
+            description = "All four overrides above. None of them allows a restore that would stop a node.")
     boolean force;
+
+    @Option(
+            names = "--bump-revision",
+            paramLabel = "N",
+            description =
+                    "Continue at the backup's revision plus N (default: at least a billion higher, following the clock).")
+    @Nullable Long bumpRevision;
 
     @Option(
             names = "--passphrase-file",
@@ -67,16 +99,23 @@ final class RestoreCommand extends AgentCommand {
     @Mixin
     final ConfigOptions options = new ConfigOptions();
 
-    /** What is read: the backup itself, or what it is without its encryption. */
-    @SuppressWarnings("NullAway.Init") // set at first
-    private Path data;
+    /** The backup without its encryption. */
+    @SuppressWarnings("NullAway.Init") // execute sets it first
+    private DecryptedFile decrypted;
 
     @Override
     ExitCode execute() throws Exception {
-        try (DecryptedFile decrypted = DecryptedFile.of(file, passphraseFile)) {
-            data = decrypted.file();
+        if (bumpRevision != null && bumpRevision < 1) {
+            throw new Refusal(ExitCode.USAGE, "--bump-revision: at least 1, not " + bumpRevision);
+        }
+        try (DecryptedFile opened = DecryptedFile.of(file, passphraseFile)) {
+            decrypted = opened;
             return restore();
         }
+    }
+
+    private long bump() {
+        return bumpRevision == null ? 0 : bumpRevision;
     }
 
     private ExitCode restore() throws Exception {
@@ -91,23 +130,32 @@ final class RestoreCommand extends AgentCommand {
         if (!dryRun) {
             RestoredFolder.finishReplacing(folder); // for the settings in it
         }
-        VerifiedFile verified = null;
-        if (dryRun) {
-            verified = VerifiedFile.of(data);
-        } else {
-            requireUsable();
+        VerifiedFile verified = dryRun ? VerifiedFile.of(decrypted.file()) : null;
+        BackupFacts facts;
+        StoreContents contents;
+        try {
+            facts = BackupFile.facts(decrypted.file());
+            contents = StoreContents.of(decrypted.file());
+        } catch (DamagedBackupException e) {
+            throw BackupCommand.damaged(file, e);
+        } catch (StorageException e) {
+            throw BackupCommand.damaged(file, new DamagedBackupException("its records are damaged: " + e.getMessage()));
         }
+        NodeHeap.requireRoom(folder, facts.indexBytes());
         RestoredFolder restored = RestoredFolder.of(folder, given(folder));
         long seen = oldRevision(folder);
         List<Member> others = others(folder);
-        if (!force) {
+        long revision = firstRevision(facts, seen);
+        List<String> changes = RestoreChanges.ofStopped(oldContents(folder), contents);
+        if (!force && !othersRunning) {
             requireStopped(others);
         }
         ProgressLines progress = new ProgressLines(this);
         if (verified != null) {
-            foretell(progress, seen, verified, restored, others);
+            foretell(progress, revision, verified, restored, others, changes);
             return ExitCode.OK;
         }
+        changes.forEach(progress::say);
         if (restored.replacesData()) {
             Confirmation.ask(this, "Move the data in " + folder.root() + " aside and restore " + file + "?");
         }
@@ -123,17 +171,31 @@ final class RestoreCommand extends AgentCommand {
 
     private ExitCode restoreRunning(DataFolder folder) throws IOException, InterruptedException {
         var unused = given(folder); // refuses settings: a node that runs has its own
-        return new ClusterRestore(this, file, data).run(dryRun, force);
+        return new ClusterRestore(this, file, decrypted.file())
+                .run(
+                        dryRun,
+                        new RestoreOptions(
+                                force || otherCluster, force || withoutUnreachable, force || beforeFinalize, bump()));
     }
 
-    /** As far as is seen at once; all of it is read when it is restored. */
-    private void requireUsable() throws IOException {
+    private long firstRevision(BackupFacts backup, long seen) {
         try {
-            if (!EtcdSnapshot.isOne(data)) {
-                var unused = BackupFile.read(data);
-            }
-        } catch (DamagedBackupException e) {
-            throw BackupCommand.damaged(file, e);
+            return new RestoreRevision(Instant.now(), bump())
+                    .ofNewCluster(backup.revision(), Instant.ofEpochSecond(backup.createdSeconds()), seen);
+        } catch (IllegalArgumentException e) {
+            throw RestoreRoute.invalidBump(e);
+        }
+    }
+
+    /** Returns empty contents if the node has no data, or if its data cannot be read. */
+    private static StoreContents oldContents(DataFolder folder) {
+        if (!folder.hasData()) {
+            return StoreContents.of(List.of());
+        }
+        try (StoppedDirectory old = StoppedDirectory.open(folder.root())) {
+            return StoreContents.of(Objects.requireNonNullElse(old.records(), List.of()));
+        } catch (IOException | RuntimeException e) {
+            return StoreContents.of(List.of());
         }
     }
 
@@ -186,7 +248,7 @@ final class RestoreCommand extends AgentCommand {
                         "CLUSTER_RUNS",
                         "Refused: " + other.name() + " at "
                                 + other.peerAddress().host() + " still runs, and would go on as the old cluster.",
-                        "There: node-agent stop. To override: --force");
+                        "There: node-agent stop. To override: --others-running");
             }
         }
     }
@@ -194,7 +256,10 @@ final class RestoreCommand extends AgentCommand {
     private @Nullable Path make(ProgressLines progress, RestoredFolder restored, long seen) throws IOException {
         AtomicReference<Backup> backup = new AtomicReference<>();
         try {
-            Path aside = restored.make(settings -> backup.set(Datastore.restore(data, settings.firstMember(), seen)));
+            Path aside = restored.make(settings -> {
+                backup.set(Datastore.restore(decrypted.file(), settings.firstMember(), seen, bump()));
+                decrypted.close(); // it may be inside the directory that is about to be moved aside
+            });
             progress.done("backup restored", BackupCommand.describe(Objects.requireNonNull(backup.get())));
             return aside;
         } catch (DamagedBackupException e) {
@@ -203,15 +268,21 @@ final class RestoreCommand extends AgentCommand {
     }
 
     private void foretell(
-            ProgressLines progress, long seen, VerifiedFile backup, RestoredFolder restored, List<Member> others) {
+            ProgressLines progress,
+            long revision,
+            VerifiedFile backup,
+            RestoredFolder restored,
+            List<Member> others,
+            List<String> changes) {
         NodeSettings settings = restored.settings();
-        long revision = BackupFile.firstRevision(backup.revision(), seen);
+
         progress.done("backup is whole", backup.content());
         progress.say("Would "
                 + (restored.replacesData() ? "move " + restored.folder().root() + " aside, " : "")
                 + "make " + settings.name() + " the only member of a new cluster with its data in "
-                + restored.folder().root() + ", and start it at revision " + revision
+                + restored.folder().root() + ", and start it at about revision " + revision
                 + ". Older ones count as compacted. What was written after the backup is not in it.");
+        changes.forEach(progress::say);
         others.forEach(other -> progress.say("Then " + other.name() + " would have to join again."));
         progress.say("Nothing was changed.");
         Map<String, Object> result = new LinkedHashMap<>();
@@ -220,6 +291,7 @@ final class RestoreCommand extends AgentCommand {
         result.put("name", settings.name());
         result.put("revision", Long.toString(revision));
         result.put("movesDataAside", restored.replacesData());
+        result.put("changes", changes);
         progress.result("Restoration", result);
     }
 

@@ -40,9 +40,7 @@ final class RestoredFolder {
     /** @param given settings, for a node that has none */
     static RestoredFolder of(DataFolder folder, Map<Key, String> given) throws IOException {
         boolean replaces = folder.hasData() || folder.isInitialised();
-        if (replaces) {
-            OldData.requireMovable(folder);
-        }
+
         DataFolder made = replaces ? besides(folder) : folder;
         if (folder.isInitialised()) {
             return new RestoredFolder(folder, made, null);
@@ -52,8 +50,8 @@ final class RestoredFolder {
         return new RestoredFolder(folder, made, setup);
     }
 
-    private static DataFolder besides(DataFolder folder) {
-        return new DataFolder(folder.root().resolveSibling(folder.root().getFileName() + ".restoring"));
+    private static DataFolder besides(DataFolder folder) throws IOException {
+        return OldData.besides(folder, ".restoring");
     }
 
     /**
@@ -61,6 +59,7 @@ final class RestoredFolder {
      * the host's service would begin with an empty store.
      */
     static void finishReplacing(DataFolder folder) throws IOException {
+        OldData.finishInPlace(folder);
         DataFolder made = besides(folder);
         if (Files.notExists(folder.root())
                 && made.isInitialised()
@@ -114,7 +113,9 @@ final class RestoredFolder {
             done = true;
             return aside;
         } finally {
-            if (!done) {
+            if (!done
+                    && !InPlaceMove.isInterrupted(
+                            folder.root())) { // else the next command needs the new data to finish
                 delete(made.root(), before);
                 if (!existed) {
                     Files.deleteIfExists(made.root());

@@ -1,7 +1,6 @@
 package io.quorlite.agent.cli;
 
 import io.quorlite.agent.refusal.Refusal;
-import io.quorlite.backup.BackupFacts;
 import io.quorlite.backup.BackupFile;
 import io.quorlite.backup.DamagedBackupException;
 import io.quorlite.backup.EtcdSnapshot;
@@ -16,17 +15,12 @@ import java.util.Map;
  *
  * @param content for people
  * @param databases the names of the SQL databases in it
- * @param facts for the members of a cluster that runs
+ *
  * @param fields the same for programs
  */
 record VerifiedFile(
-        long revision,
-        String content,
-        List<String> databases,
-        long bytes,
-        String sha256,
-        BackupFacts facts,
-        Map<String, Object> fields) {
+        long revision, String content, List<String> databases, long bytes, String sha256, Map<String, Object> fields) {
+
     /** @throws Refusal if it is damaged, or neither of them */
     static VerifiedFile of(Path file) throws IOException {
         BackupCommand.requireFile(file);
@@ -44,7 +38,6 @@ record VerifiedFile(
                 verified.backup().databases(),
                 verified.bytes(),
                 verified.sha256(),
-                BackupFile.facts(file),
                 BackupCommand.fields(file, verified.backup()));
     }
 
@@ -60,7 +53,6 @@ record VerifiedFile(
                 List.of(),
                 verified.bytes(),
                 verified.sha256(),
-                EtcdSnapshot.facts(verified),
                 fields);
     }
 

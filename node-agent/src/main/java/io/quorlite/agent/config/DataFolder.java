@@ -12,6 +12,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +33,9 @@ public record DataFolder(Path root) {
     /** Longer paths do not fit into a socket's address on Linux. */
     private static final int SOCKET_PATH_BYTES_MAX = 107;
 
+    /** The directory of {@code run} if none is named, relative to the working directory. */
+    public static final Path OF_RUN = Path.of("data");
+
     public DataFolder {
         root = root.toAbsolutePath().normalize();
     }
@@ -46,6 +50,42 @@ public record DataFolder(Path root) {
             return new DataFolder(Path.of("/var/lib/node-agent"));
         }
         return new DataFolder(Path.of(System.getProperty("user.home"), ".local", "share", "node-agent"));
+    }
+
+    /**
+     * Returns the directory of a command that addresses an existing node and names none. If the default directory has no node, and this
+     * user's {@code run} is serving from {@code ofRun}, the command means that node.
+     */
+    public static DataFolder ofExistingNode(Map<String, String> environment, Path ofRun) {
+        DataFolder standard = byDefault(environment);
+        if (!environment.getOrDefault(Key.DATA_DIR.variable(), "").isBlank()
+                || standard.hasData()
+                || standard.isInitialised()) {
+            return standard;
+        }
+        DataFolder local = new DataFolder(ofRun);
+        try {
+            boolean own = Files.exists(local.pid())
+                    && Files.getOwner(local.root).getName().equals(System.getProperty("user.name"));
+            return own ? local : standard;
+        } catch (IOException e) {
+            return standard;
+        }
+    }
+
+    /** @throws Refusal if the directory has etcd's data and none of Quorlite, so that a node would start empty there */
+    public void requireNotOfEtcd() {
+        boolean ofEtcd = Stream.of(root.resolve("member"), root)
+                .anyMatch(member -> Files.exists(member.resolve("snap/db"))
+                        || (Files.isDirectory(member.resolve("wal")) && Files.isDirectory(member.resolve("snap"))));
+        if (ofEtcd && !hasData()) {
+            throw new Refusal(
+                    ExitCode.CONFLICT,
+                    "ETCD_DATA",
+                    root + " is a data directory of etcd, which Quorlite cannot open: the node would start empty.",
+                    "While etcd runs: etcdctl snapshot save FILE. Then: node-agent restore FILE, with a new --data-dir."
+                            + " See docs/moving.md for other ways.");
+        }
     }
 
     public Path config() {

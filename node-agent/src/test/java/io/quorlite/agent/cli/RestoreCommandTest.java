@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorlite.agent.config.DataFolder;
 import io.quorlite.agent.refusal.ExitCode;
 import io.quorlite.backup.Passphrase;
+import io.quorlite.backup.StoreContents;
 import io.quorlite.backup.TestEncryption;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
@@ -19,12 +20,16 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(120)
 @RealTime
@@ -83,7 +88,7 @@ class RestoreCommandTest {
                         node.root().toString()))
                 .as(err.toString())
                 .isZero();
-        assertThat(out.toString()).contains("start it at revision 2000000001.");
+        assertThat(out.toString()).containsPattern("start it at about revision \\d{10,}");
     }
 
     @Test
@@ -118,6 +123,8 @@ class RestoreCommandTest {
             snapshot.toString(),
             "--name",
             "n1",
+            "--bump-revision",
+            "1000",
             "--data-dir",
             node.root().toString()
         };
@@ -127,10 +134,10 @@ class RestoreCommandTest {
                 .isZero();
         assertThat(out.toString()).contains("revision 1, in etcd's format");
         assertThat(run(dryRun)).as(err.toString()).isZero();
-        assertThat(out.toString()).contains("start it at revision 1000000001.");
+        assertThat(out.toString()).contains("start it at about revision 1001.");
         Datastore.restore(snapshot, DatastoreConfig.inDirectory(node.root()));
         try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(node.root()))) {
-            assertThat(store.status().revision()).isEqualTo(1_000_000_001);
+            assertThat(store.status().revision()).isGreaterThan(1_000_000_000);
         }
 
         byte[] content = Files.readAllBytes(snapshot);
@@ -152,5 +159,98 @@ class RestoreCommandTest {
     private int run(String... arguments) {
         return CommandLines.execute(
                 Map.of(), parser -> parser.setOut(new PrintWriter(out)).setErr(new PrintWriter(err)), arguments);
+    }
+
+    /** A symbolic link stands in for a mount point, which takes privileges to make: neither can be renamed. */
+    @Test
+    void restoresAndResetsInsideADirectoryThatCannotBeRenamed() throws Exception {
+        Path disk = Files.createDirectories(folder.resolve("disk/lost+found")).getParent();
+        DataFolder node = new DataFolder(Files.createSymbolicLink(folder.resolve("node"), disk));
+        Path backup = backup(node.root());
+        Files.writeString(node.config(), "name: n1\n");
+        String identity = Files.readString(disk.resolve("identity"));
+
+        Path aside =
+                RestoredFolder.of(node, Map.of()).make(settings -> Datastore.restore(backup, settings.firstMember()));
+
+        assertThat(node.root()).isSymbolicLink();
+        assertThat(aside).hasParentRaw(node.root());
+        assertThat(Objects.requireNonNull(aside).resolve("identity")).hasContent(identity);
+        assertThat(Files.readString(disk.resolve("identity"))).isNotEqualTo(identity);
+        assertThat(OldData.besides(node).root()).hasParentRaw(node.root());
+
+        assertThat(run("reset", "--yes", "--data-dir", node.root().toString()))
+                .as(err.toString())
+                .isZero();
+        try (Stream<Path> left = Files.list(disk)) {
+            assertThat(left.map(path -> path.getFileName().toString().replaceAll("^old-.*", "old")))
+                    .containsExactlyInAnyOrder("lost+found", "lock", "old", "old");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"out", "in"})
+    void theNextCommandFinishesAnInterruptedReplacement(String phase) throws Exception {
+        Path aside = Files.createDirectory(folder.resolve("old-20300101-000000"));
+        Path made = Files.createDirectory(folder.resolve(".restoring"));
+        boolean out = phase.equals("out");
+        Files.writeString(aside.resolve("a"), "old");
+        Files.writeString((out ? folder : aside).resolve("b"), "old");
+        Files.writeString((out ? made : folder).resolve("a"), "new");
+        Files.writeString(made.resolve("b"), "new");
+        Files.writeString(folder.resolve(".moving"), phase + "\nold-20300101-000000\n.restoring\n");
+
+        RestoredFolder.finishReplacing(new DataFolder(folder));
+
+        for (String name : List.of("a", "b")) {
+            assertThat(folder.resolve(name)).hasContent("new");
+            assertThat(aside.resolve(name)).hasContent("old");
+        }
+        assertThat(made).doesNotExist();
+        assertThat(folder.resolve(".moving")).doesNotExist();
+    }
+
+    @Test
+    void theDryRunListsDroppedDatabases() throws Exception {
+        Path node = folder.resolve("node");
+        Path backup = backup(node);
+        try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(node))) {
+            store.databases().dataSource("orders").getConnection().close();
+        }
+        Files.writeString(node.resolve("config.yaml"), "name: n1\n");
+
+        assertThat(run("restore", "--dry-run", backup.toString(), "--data-dir", node.toString()))
+                .as(err.toString())
+                .isZero();
+
+        assertThat(out.toString()).contains("SQL databases that are DROPPED: orders.");
+    }
+
+    @Test
+    void listsChangesToAuthentication() {
+        StoreContents open = new StoreContents(false, false, List.of(), List.of(), List.of("app"));
+        StoreContents secured = new StoreContents(true, true, List.of("root"), List.of(), List.of());
+
+        assertThat(String.join("\n", RestoreChanges.ofRunning(open, secured)))
+                .contains(
+                        "turned ON",
+                        "Users that are added: root.",
+                        "stay as they are, because the backup has none: app.");
+        assertThat(String.join("\n", RestoreChanges.ofRunning(secured, open)))
+                .contains("stays on")
+                .doesNotContain("DROPPED");
+        assertThat(String.join("\n", RestoreChanges.ofStopped(secured, open)))
+                .contains("turned OFF", "Users that are DROPPED: root.");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"run", "init"})
+    void refusesToStartEmptyOnADataDirectoryOfEtcd(String command) throws Exception {
+        Files.createFile(Files.createDirectories(folder.resolve("member/snap")).resolve("db"));
+
+        assertThat(run(command, "--data-dir", folder.toString())).isEqualTo(ExitCode.CONFLICT.number());
+
+        assertThat(err.toString()).contains("data directory of etcd", "etcdctl snapshot save");
+        assertThat(folder.resolve("identity")).doesNotExist();
     }
 }

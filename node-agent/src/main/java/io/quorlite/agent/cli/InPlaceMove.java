@@ -1,0 +1,126 @@
+package io.quorlite.agent.cli;
+
+import io.quorlite.files.DurableFile;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Replaces the contents of a data directory that cannot be renamed, such as a mount point. The old entries move into a subdirectory, and
+ * the new ones move up from another. That takes many renames, so a journal lets the next command finish an interrupted move.
+ *
+ * <p>The journal has three lines: the phase, the subdirectory for the old entries, and the one with the new entries, which may be empty.
+ */
+final class InPlaceMove {
+    private static final String JOURNAL = ".moving";
+    private static final String OLD_OUT = "out";
+    private static final String NEW_IN = "in";
+
+    /** Entries that never move: the file system's, the directory lock, and those of this class. */
+    private static final Pattern FIXED =
+            Pattern.compile("lost\\+found|lock|\\.moving(\\.new)?|\\.joining|\\.restoring|old-\\d{8}-\\d{6}(-\\d+)?");
+
+    private static final Path MOUNTS = Path.of("/proc/self/mountinfo");
+    private static final int MOUNT_POINT_COLUMN = 4;
+
+    private InPlaceMove() {}
+
+    /** Returns whether {@code root} exists and renaming it would fail, or would leave the disk that it stands for. */
+    static boolean isNeeded(Path root) throws IOException {
+        Path parent = root.getParent();
+        return Files.exists(root)
+                && (parent == null
+                        || Files.isSymbolicLink(root)
+                        || !Files.isWritable(parent)
+                        || !Files.getFileStore(parent).equals(Files.getFileStore(root))
+                        || isMountPoint(root.toRealPath()));
+    }
+
+    /** Finds bind mounts too, which have the same file store as their parent. */
+    private static boolean isMountPoint(Path directory) throws IOException {
+        String escaped = directory
+                .toString()
+                .replace("\\", "\\134")
+                .replace(" ", "\\040")
+                .replace("\t", "\\011");
+        return Files.isReadable(MOUNTS)
+                && new String(Files.readAllBytes(MOUNTS), StandardCharsets.UTF_8)
+                        .lines()
+                        .anyMatch(line -> line.split(" ", -1)[MOUNT_POINT_COLUMN].equals(escaped));
+    }
+
+    static boolean isInterrupted(Path root) {
+        return Files.exists(root.resolve(JOURNAL));
+    }
+
+    /** Returns whether {@code root} has entries that {@link #run} would move aside. */
+    static boolean hasEntries(Path root) throws IOException {
+        return !entries(root).isEmpty();
+    }
+
+    /**
+     * Moves the entries of {@code root} into {@code aside}, and those of {@code made} into {@code root}. The caller holds the directory's lock.
+     *
+     * @param aside a subdirectory that does not exist
+     * @param made a subdirectory; null to leave {@code root} empty
+     */
+    static void run(Path root, Path aside, @Nullable Path made) throws IOException {
+        write(
+                root,
+                OLD_OUT,
+                String.valueOf(aside.getFileName()),
+                made == null ? "" : String.valueOf(made.getFileName()));
+        finish(root);
+    }
+
+    /** Completes the move that the journal describes. The caller holds the directory's lock. */
+    static void finish(Path root) throws IOException {
+        List<String> journal = Files.readAllLines(root.resolve(JOURNAL));
+        if (journal.size() != 3
+                || !List.of(OLD_OUT, NEW_IN).contains(journal.get(0))
+                || !FIXED.matcher(journal.get(1)).matches()
+                || !(journal.get(2).isEmpty() || FIXED.matcher(journal.get(2)).matches())) {
+            throw new IOException("cannot finish moving the data in " + root + ", because " + JOURNAL
+                    + " is corrupt; sort its subdirectories out by hand, and delete that file");
+        }
+        if (journal.get(0).equals(OLD_OUT)) {
+            Path aside = root.resolve(journal.get(1));
+            DurableFile.makePrivateDirectory(aside);
+            moveEntries(root, aside);
+            write(root, NEW_IN, journal.get(1), journal.get(2));
+        }
+        Path made = root.resolve(journal.get(2));
+        if (!journal.get(2).isEmpty() && Files.exists(made)) {
+            moveEntries(made, root);
+            Files.deleteIfExists(made.resolve("lock"));
+            Files.delete(made);
+        }
+        DurableFile.delete(root.resolve(JOURNAL));
+    }
+
+    private static void write(Path root, String phase, String aside, String made) throws IOException {
+        DurableFile.replace(root.resolve(JOURNAL), phase + "\n" + aside + "\n" + made + "\n");
+    }
+
+    private static void moveEntries(Path from, Path to) throws IOException {
+        for (Path entry : entries(from)) {
+            Files.move(entry, to.resolve(String.valueOf(entry.getFileName())), StandardCopyOption.ATOMIC_MOVE);
+        }
+        DurableFile.syncDirectory(to);
+        DurableFile.syncDirectory(from);
+    }
+
+    private static List<Path> entries(Path directory) throws IOException {
+        try (Stream<Path> entries = Files.list(directory)) {
+            return entries.filter(entry ->
+                            !FIXED.matcher(String.valueOf(entry.getFileName())).matches())
+                    .toList();
+        }
+    }
+}
