@@ -336,12 +336,12 @@ class RebuildTest {
         String key = "a key that is corrupted on two members";
         put(cluster.member(healthy), key, "1");
         cluster.awaitEqual();
-        cluster.close();
-        cluster.start(healthy)
-                .node()
-                .integrity()
-                .trail()
-                .restart(1, 0); // as if the others' last entry had left its trail of hashes
+        for (int member : corrupt) {
+            await("member " + member + " to catch up", () -> cluster.member(member).status().appliedIndex() == cluster.member(healthy).status().appliedIndex());
+            cluster.stop(member);
+        }
+        // The healthy member forgets the hash of the others' last entry, as it does after some more entries.
+        cluster.member(healthy).node().integrity().trail().restart(1, 0);
         List<CompletableFuture<Datastore>> starts = new ArrayList<>();
         for (int member : corrupt) {
             flip(temp.resolve("n" + member + "/db/quorlite.db"), key);
