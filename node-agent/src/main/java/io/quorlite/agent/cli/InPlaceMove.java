@@ -59,10 +59,7 @@ final class InPlaceMove {
         return Files.exists(root.resolve(JOURNAL));
     }
 
-    /** Returns whether {@code root} has entries that {@link #run} would move aside. */
-    static boolean hasEntries(Path root) throws IOException {
-        return !entries(root).isEmpty();
-    }
+    
 
     /**
      * Moves the entries of {@code root} into {@code aside}, and those of {@code made} into {@code root}. The caller holds the directory's lock.

@@ -73,11 +73,12 @@ final class OldData {
                 InPlaceMove.isNeeded(root) ? root.resolve(suffix) : root.resolveSibling(root.getFileName() + suffix));
     }
 
-    /** Returns whether {@link #moveAside} has anything to move. */
+    /** Returns whether there is anything to move aside. A mount point counts only if it has a node's files, as it may be any disk. */
     static boolean exists(DataFolder folder) throws IOException {
-        return InPlaceMove.isNeeded(folder.root())
-                ? InPlaceMove.hasEntries(folder.root())
-                : Files.exists(folder.root());
+        if (!InPlaceMove.isNeeded(folder.root())) {
+            return Files.exists(folder.root());
+        }
+        return folder.hasData() || Files.exists(folder.removedMarker()) || isUnfinishedJoin(folder) || folder.isInitialised();
     }
 
     /** Finishes an interrupted replacement inside a directory that cannot be renamed. */

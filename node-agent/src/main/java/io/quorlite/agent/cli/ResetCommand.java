@@ -1,4 +1,5 @@
 package io.quorlite.agent.cli;
+import java.nio.file.Files;
 
 import io.quorlite.agent.admin.ClusterStatus;
 import io.quorlite.agent.config.DataFolder;
@@ -29,7 +30,7 @@ final class ResetCommand extends AgentCommand {
         folder.requireAccess();
         OldData.finishInPlace(folder);
         if (!OldData.exists(folder)) {
-            out().println("there is nothing in " + folder.root());
+            out().println((Files.exists(folder.root()) ? "there is no node in " : "there is nothing in ") + folder.root());
             return ExitCode.OK;
         }
         Background background = new Background(folder);

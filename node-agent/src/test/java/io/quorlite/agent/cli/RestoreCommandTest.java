@@ -164,7 +164,8 @@ class RestoreCommandTest {
     /** A symbolic link stands in for a mount point, which takes privileges to make: neither can be renamed. */
     @Test
     void restoresAndResetsInsideADirectoryThatCannotBeRenamed() throws Exception {
-        Path disk = Files.createDirectories(folder.resolve("disk/lost+found")).getParent();
+        Path disk = folder.resolve("disk");
+        Files.createDirectories(disk.resolve("lost+found"));
         DataFolder node = new DataFolder(Files.createSymbolicLink(folder.resolve("node"), disk));
         Path backup = backup(node.root());
         Files.writeString(node.config(), "name: n1\n");
@@ -186,6 +187,10 @@ class RestoreCommandTest {
             assertThat(left.map(path -> path.getFileName().toString().replaceAll("^old-.*", "old")))
                     .containsExactlyInAnyOrder("lost+found", "lock", "old", "old");
         }
+
+        Path unrelated = Files.createFile(disk.resolve("unrelated"));
+        assertThat(run("reset", "--yes", "--data-dir", node.root().toString())).isZero();
+        assertThat(unrelated).as("a disk without a node is left alone").exists();
     }
 
     @ParameterizedTest
