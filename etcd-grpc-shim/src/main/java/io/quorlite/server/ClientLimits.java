@@ -53,8 +53,7 @@ public record ClientLimits(int connectionsMax, int streamsMax, long answerBytesM
     }
 
     /**
-     * A quarter of the heap for connections, an eighth each for streams and their events; for answers half of either
-     * memory.
+     * A quarter of the heap for connections, an eighth each for streams and their events; for answers half of the usable heap or of direct memory.
      */
     static ClientLimits of(long heapBytes, long directBytes, Descriptors descriptors) {
         long forClients = descriptors.max() - descriptors.open() - STORE_DESCRIPTORS;

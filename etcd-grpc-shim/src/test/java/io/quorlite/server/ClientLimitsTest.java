@@ -26,7 +26,7 @@ class ClientLimitsTest {
         Descriptors unlimited = new Descriptors(Long.MAX_VALUE, 0);
 
         ClientLimits usual = ClientLimits.of(GIB, GIB, unlimited);
-        assertThat(usual).isEqualTo(new ClientLimits(8_192, 32_768, GIB / 2, GIB / 8));
+        assertThat(usual).isEqualTo(new ClientLimits(8_192, 32_768, 500L << 20, GIB / 8));
 
         ClientLimits small = ClientLimits.of(GIB / 4, GIB / 8, unlimited);
         assertThat(small).isEqualTo(new ClientLimits(2_048, 8_192, GIB / 16, GIB / 32));

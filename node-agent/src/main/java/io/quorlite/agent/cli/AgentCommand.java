@@ -70,7 +70,7 @@ abstract class AgentCommand implements Callable<Integer> {
         }
         return makesNode()
                 ? DataFolder.byDefault(System.getenv())
-                : DataFolder.ofExistingNode(System.getenv(), DataFolder.OF_RUN);
+                : DataFolder.ofExistingNode(System.getenv());
     }
 
     /** Returns whether the command creates a node, rather than addressing an existing one. */

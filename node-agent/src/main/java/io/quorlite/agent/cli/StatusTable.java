@@ -87,6 +87,9 @@ final class StatusTable {
             return quorum.healthy() + " of " + voters + " voters" + (quorum.healthy() == 1 ? " answers" : " answer")
                     + ", tolerates 0 failures";
         }
+        if (voters > 2 && !status.hasNoLeader() && status.members().stream().anyMatch(one -> one.isVoter() && one.state().equals("degraded"))) {
+            return "not all of " + voters + " voters can serve, tolerates 0 failures";
+        }
         if (voters > 2) {
             return status.hasNoLeader()
                     ? "no leader, tolerates 0 failures"

@@ -54,13 +54,15 @@ public record DataFolder(Path root) {
 
     /**
      * Returns the directory of a command that addresses an existing node and names none. If the default directory has no node, and this
-     * user's {@code run} is serving from {@code ofRun}, the command means that node.
+     * user's {@code run} is serving from {@link #OF_RUN}, the command means that node.
      */
-    public static DataFolder ofExistingNode(Map<String, String> environment, Path ofRun) {
-        DataFolder standard = byDefault(environment);
-        if (!environment.getOrDefault(Key.DATA_DIR.variable(), "").isBlank()
-                || standard.hasData()
-                || standard.isInitialised()) {
+    public static DataFolder ofExistingNode(Map<String, String> environment) {
+        boolean named = !environment.getOrDefault(Key.DATA_DIR.variable(), "").isBlank();
+        return named ? byDefault(environment) : ofExistingNode(byDefault(environment), OF_RUN);
+    }
+
+    static DataFolder ofExistingNode(DataFolder standard, Path ofRun) {
+        if (standard.hasData() || standard.isInitialised()) {
             return standard;
         }
         DataFolder local = new DataFolder(ofRun);

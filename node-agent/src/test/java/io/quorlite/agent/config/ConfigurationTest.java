@@ -256,4 +256,20 @@ class ConfigurationTest {
                         .isSecured())
                 .hasMessageContaining("auto or none, not 'on'");
     }
+
+
+    @Test
+    void commandsFindTheNodeThatRunServesUnlessTheDefaultDirectoryHasOne(@TempDir Path ofRun) throws Exception {
+        DataFolder standard = new DataFolder(ofRun.resolve("standard"));
+        DataFolder local = new DataFolder(ofRun);
+        assertThat(DataFolder.ofExistingNode(standard, ofRun)).isEqualTo(standard);
+
+        Files.createDirectories(local.run());
+        Files.writeString(local.pid(), "1");
+        assertThat(DataFolder.ofExistingNode(standard, ofRun)).isEqualTo(local);
+
+        Files.createDirectories(standard.root());
+        Files.writeString(standard.config(), "");
+        assertThat(DataFolder.ofExistingNode(standard, ofRun)).isEqualTo(standard);
+    }
 }
