@@ -21,6 +21,7 @@ record Example(String command, List<String> output) {
             "(?<=sha256:)\\S+" //
                     + "|…" // left out by the page
                     + "|\\bnat1_\\S+"
+                    + "|\\b\\d{12,13}\\b" // a restored revision follows the clock
                     + "|\\b[0-9a-f]{4}-[0-9a-f]{4}\\b"
                     + "|\\b[0-9a-f]{15,16}\\b"
                     + "|(?<=process )\\d+"
