@@ -1,4 +1,5 @@
 package io.quorlite.agent.admin;
+import io.quorlite.datastore.IndexMemory;
 
 import io.quorlite.agent.backup.BackupStatus;
 import io.quorlite.agent.pki.AuthorityRecords;
@@ -29,6 +30,9 @@ final class NodeMetrics {
         part(text, node);
         certificates(text, node);
         disk(text, node);
+        IndexMemory index = node.store().indexMemory();
+        text.gauge("quorlite_key_index_bytes", "The estimated heap that the key index and the leases take.").add(index.usedBytes());
+        text.gauge("quorlite_key_index_limit_bytes", "The size of the key index from which puts are rejected.").add(index.limitBytes());
         text.gauge("quorlite_data_damaged", "Whether data of this node is damaged, and not mended yet.")
                 .add(node.store().counts().isDamaged());
         text.counter("quorlite_rebuilds_total", "How often its data was damaged, and replaced by the others'.")
