@@ -47,8 +47,10 @@ final class Proposer {
     static final int IN_FLIGHT_MAX = 16;
 
     static final int PENDING_MAX = 20_000;
-    static final long WAITING_BYTES_MAX =
-            Math.min(64L << 20, HeapLimits.ofThisProcess().resultBytes());
+    
+/** Follows the heap, but always admits the largest request, which has 10 MiB. */
+static final long WAITING_BYTES_MAX =
+            Math.min(64L << 20, Math.max(12L << 20, HeapLimits.ofThisProcess().resultBytes()));
 
     /**
      * Clients' commands are refused once the next to be sent has waited for this part of the timeout: who comes behind it

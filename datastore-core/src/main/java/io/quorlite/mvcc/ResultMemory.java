@@ -3,7 +3,7 @@ package io.quorlite.mvcc;
 /** The heap that the results of several requests may hold together. Thread-safe. */
 public final class ResultMemory {
     /** A result of up to this size is never rejected, and a larger one reserves memory in steps of this size. */
-    static final long STEP_BYTES = 64 << 10;
+    static final long STEP_BYTES = 16 << 10;
 
     /** The heap that a row takes in a result and in its response, apart from its key and value. */
     private static final int ROW_BYTES = 200;
