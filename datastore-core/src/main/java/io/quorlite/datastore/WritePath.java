@@ -1,4 +1,5 @@
 package io.quorlite.datastore;
+import io.quorlite.mvcc.KeyRange;
 
 import io.quorlite.auth.Caller;
 import io.quorlite.command.Command;
@@ -30,6 +31,9 @@ import org.jspecify.annotations.Nullable;
 final class WritePath {
     /** etcd's: with its default election timeout a lease lives 2 s at least. */
     private static final long LEASE_TTL_SECONDS_MIN = 2;
+
+    /** Applying one write may scan this much, or the database twice if that is more. Every member stalls during the scan. */
+    private static final long SCANNED_BYTES_MAX = 1L << 30;
 
     private final NamedCommands commands;
     private final LogParts log;
@@ -124,9 +128,21 @@ final class WritePath {
                     "it may change " + changes + " keys at once; the limit is " + Revision.SUB_LIMIT
                             + ", so delete smaller ranges");
         }
+        long scanned = WriteReads.scannedBytesAtMost(txn, this::scanBytes);
+        if (scanned > SCANNED_BYTES_MAX && scanned > 2 * state.size().inUseBytes()) {
+            return refused(
+                    Kind.REQUEST_TOO_LARGE,
+                    "its comparisons and sorted ranges may scan " + scanned + " bytes; the limit is " + SCANNED_BYTES_MAX
+                            + " or twice the database, so use fewer or smaller ranges");
+        }
         Supplier<CompletableFuture<T>> proposal = () ->
                 propose(caller, new Command.Write(txn), outcome -> answer.apply(((Outcome.Written) outcome).result()));
         return mayExceedResultMemory(txn) ? proposeIfResultFits(txn, caller, proposal) : proposal.get();
+    }
+
+    private long scanBytes(KeyRange range, boolean values) {
+        long keys = state.countAtOnce(range);
+        return Math.min(ResultMemory.bytesOf(keys, values ? keys * config.requestBytesMax() : 0), state.size().inUseBytes());
     }
 
     /** Decides from the index alone. It is false for the single-key transactions of a kube-apiserver. */

@@ -1,4 +1,5 @@
 package io.quorlite.datastore;
+import io.quorlite.mvcc.Compare;
 
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.Op;
@@ -32,6 +33,37 @@ final class WriteReads {
             }
         }
         return rows;
+    }
+
+    /**
+     * Returns an upper bound on the bytes that applying the write scans without keeping them: for comparisons of ranges, and for ranges
+     * that are sorted or filtered.
+     */
+    static long scannedBytesAtMost(Txn txn, ScanCost cost) {
+        long bytes = Math.max(scannedBytesAtMost(txn.success(), cost), scannedBytesAtMost(txn.failure(), cost));
+        for (Compare compare : txn.compares()) {
+            if (!compare.range().single()) {
+                bytes += cost.bytes(compare.range(), compare.target() == Compare.Target.VALUE);
+            }
+        }
+        return bytes;
+    }
+
+    private static long scannedBytesAtMost(List<Op> branch, ScanCost cost) {
+        long bytes = 0;
+        for (Op op : branch) {
+            if (op instanceof Op.Nested nested) {
+                bytes += scannedBytesAtMost(nested.txn(), cost);
+            } else if (op instanceof Op.Range range && !range.keys().single() && !range.countOnly() && !range.isNaturalOrder()) {
+                bytes += cost.bytes(range.keys(), !range.keysOnly() || range.sortTarget() == Op.SortTarget.VALUE);
+            }
+        }
+        return bytes;
+    }
+
+    /** Estimates the bytes that one scan of a range reads. */
+    interface ScanCost {
+        long bytes(KeyRange range, boolean values);
     }
 
     /** Returns the read-only transaction that loads the same rows. */

@@ -1,4 +1,6 @@
 package io.quorlite.datastore;
+import java.util.Collections;
+import java.util.ArrayList;
 
 import static io.quorlite.datastore.TestCluster.get;
 import static io.quorlite.datastore.TestCluster.put;
@@ -91,6 +93,21 @@ class SmallHeapTest {
                                     ReadLevel.LINEARIZABLE))
                             .revision())
                     .isEqualTo(revision + 1);
+        }
+    }
+
+    @Test
+    void rejectsAWriteThatWouldScanTheDatabaseThousandsOfTimes() throws Exception {
+        try (Datastore store = open()) {
+            putLargeValues(store);
+            store.node().state().save(); // the database's size counts saved rows
+            Compare scan = new Compare(KeyRange.all(), Compare.Target.VALUE, Compare.Relation.NOT_EQUAL, 0, Bytes.EMPTY);
+            Op scans = new Op.Nested(new Txn(Collections.nCopies(60, scan), List.of(), List.of()));
+            List<Op> ops = new ArrayList<>(Collections.nCopies(60, scans));
+            ops.add(putOf("a"));
+
+            assertThatThrownBy(() -> get(store.txn(txn(ops), ReadLevel.LINEARIZABLE))).hasMessageContaining("may scan");
+            assertThat(get(store.txn(txn(List.of(scans, putOf("a"))), ReadLevel.LINEARIZABLE)).succeeded()).isTrue();
         }
     }
 
