@@ -136,7 +136,7 @@ public final class RemoteDatabase implements SessionSource {
             there = true;
             return session;
         } catch (SessionException e) {
-            // A session reports a lost connection as a conflict. No transaction exists yet, so the next host is tried.
+            // A stopping node can report a conflict. No transaction exists yet, so the next host is tried.
             throw e.is(Condition.CONFLICT)
                     ? new SessionException(Condition.UNREACHABLE, String.valueOf(e.getMessage()))
                     : e;

@@ -109,6 +109,13 @@ final class StreamCarrier extends ClientCall.Listener<Frame> implements Carrier 
         return Frame.MESSAGE_BYTES_MAX;
     }
 
+    @Override
+    public boolean isClosed() {
+        synchronized (waiting) {
+            return over != null;
+        }
+    }
+
     /** Gives up who did not let the client in. */
     void cancel() {
         call.cancel("nobody answers", null);

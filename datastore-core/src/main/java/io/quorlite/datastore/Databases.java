@@ -273,7 +273,8 @@ public final class Databases {
                 database.open(barrier(database), elected, timer),
                 () -> new RemoteSession(leaders.get(), id, false),
                 // Where it is closed, this member says so: whoever was sent on would try again for ever.
-                () -> leading.getAsBoolean() || database.isClosed());
+                () -> leading.getAsBoolean() || database.isClosed(),
+ database::isClosed);
     }
 
     /**

@@ -29,7 +29,7 @@ final class LeaderLine implements Carrier {
 
     @Override
     public CompletableFuture<byte[]> ask(byte[] message) {
-        if (replication.status().role() == ReplicationStatus.Role.STOPPED) {
+        if (isStopped()) {
             return CompletableFuture.failedFuture(new CarrierException(false, "this member is closed"));
         }
         CompletableFuture<byte[]> reply = new CompletableFuture<>();
@@ -43,6 +43,10 @@ final class LeaderLine implements Carrier {
         return reply;
     }
 
+    private boolean isStopped() {
+        return replication.status().role() == ReplicationStatus.Role.STOPPED;
+    }
+
     private static CarrierException lost(Throwable failure) {
         boolean certain = failure instanceof ReplicationException refused
                 && switch (refused.kind()) {
@@ -54,7 +58,7 @@ final class LeaderLine implements Carrier {
 
     @Override
     public int patienceMillis() {
-        return timeoutMillis;
+        return isStopped() ? 0 : timeoutMillis;
     }
 
     /** Less than what the log gives a question. */

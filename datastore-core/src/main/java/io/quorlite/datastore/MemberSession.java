@@ -22,6 +22,7 @@ final class MemberSession implements Session {
     private final Session here;
     private final Supplier<Session> leaders;
     private final BooleanSupplier leading;
+    private final BooleanSupplier databaseClosed;
     private volatile @Nullable Session there;
     private @Nullable Session wrote; // last
     /** Whether this member may not have all that the session wrote, nor the leader all that it saw here. */
@@ -33,11 +34,13 @@ final class MemberSession implements Session {
      * @param here on this member alone
      * @param leaders opens one on whoever leads; reaches nobody before it is used
      * @param leading whether this member does
+     * @param databaseClosed whether this member has closed the database, which is permanent
      */
-    MemberSession(Session here, Supplier<Session> leaders, BooleanSupplier leading) {
+    MemberSession(Session here, Supplier<Session> leaders, BooleanSupplier leading, BooleanSupplier databaseClosed) {
         this.here = here;
         this.leaders = leaders;
         this.leading = leading;
+        this.databaseClosed = databaseClosed;
     }
 
     private Session there() {
@@ -183,6 +186,11 @@ final class MemberSession implements Session {
     public boolean answers(int timeoutMillis) {
         Session place = inCharge();
         return (place == null ? here : place).answers(timeoutMillis);
+    }
+
+    @Override
+    public boolean gaveUp() {
+        return databaseClosed.getAsBoolean();
     }
 
     @Override

@@ -125,10 +125,10 @@ class NamedDatabaseTest {
         statement.executeUpdate("INSERT INTO t VALUES (1)");
         store.close();
 
-        assertThat(state(connection::commit)).isEqualTo("40001");
+        assertThat(state(connection::commit)).isEqualTo("08001");
+        assertThat(connection.isClosed()).isTrue();
         assertThat(connection.isValid(0)).isFalse();
-        assertThat(state(() -> statement.executeUpdate("INSERT INTO t VALUES (1)")))
-                .isEqualTo("08001");
+        assertThat(state(() -> statement.executeUpdate("INSERT INTO t VALUES (1)"))).isEqualTo("08003");
         connection.close();
         try (Datastore again = open("one");
                 Connection next = again.databases().dataSource("app").getConnection()) {

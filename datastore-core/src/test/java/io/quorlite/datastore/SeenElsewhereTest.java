@@ -41,7 +41,7 @@ class SeenElsewhereTest {
 
     @Test
     void theLeaderIsAskedForTheNewest() throws SessionException {
-        try (MemberSession session = new MemberSession(session(here), () -> session(there), () -> false)) {
+        try (MemberSession session = new MemberSession(session(here), () -> session(there), () -> false, () -> false)) {
             session.execute(Request.of("SELECT 1").in(SESSION));
             assertThat(here).containsExactly(ReadLevel.SESSION);
             session.begin(SESSION);
@@ -53,7 +53,7 @@ class SeenElsewhereTest {
 
     @Test
     void whoMindsNoOlderRowsWaitsForNobody() throws SessionException {
-        try (MemberSession session = new MemberSession(session(here), () -> session(there), () -> false)) {
+        try (MemberSession session = new MemberSession(session(here), () -> session(there), () -> false, () -> false)) {
             session.begin(Transaction.DEFERRED.reads(ReadLevel.STALE));
             assertThat(there).containsExactly(ReadLevel.STALE);
         }

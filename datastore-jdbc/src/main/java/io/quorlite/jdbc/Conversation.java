@@ -35,6 +35,9 @@ final class Conversation {
     /** Savepoints of the one that it is in. */
     private int savepoints;
 
+    /** The failure that closed the connection; null if no call has failed that way. */
+    private volatile @Nullable SessionException broken;
+
     private volatile boolean closed;
     private volatile @Nullable Object running;
 
@@ -154,10 +157,11 @@ final class Conversation {
     }
 
     synchronized void commit() throws SQLException {
+        requireOpenToEnd();
         SessionException failure = lost;
         lost = null;
         if (failure != null) {
-            throw Failures.of(failure);
+            throw Failures.of(closeIfBroken(failure));
         }
         if (autoCommit && !session.inTransaction()) {
             throw Failures.of(Condition.OTHER, "there is nothing to commit: the connection is in auto-commit mode");
@@ -170,6 +174,11 @@ final class Conversation {
     }
 
     synchronized void rollback() throws SQLException {
+        requireOpenToEnd();
+        if (session.gaveUp()) {
+            // A rollback needs no response, but a pool takes its success as a sign that the connection is usable.
+            throw Failures.of(closeIfBroken(connectionLost()));
+        }
         if (autoCommit && lost == null && !session.inTransaction()) {
             throw Failures.of(Condition.OTHER, "there is nothing to roll back: the connection is in auto-commit mode");
         }
@@ -179,6 +188,44 @@ final class Conversation {
             session.rollback();
             return true;
         });
+    }
+
+    /**
+     * Checks that the connection is open before a commit or rollback. An unknown outcome that closed the connection is
+     * reported again, because frameworks replace the error of a commit with the error of the rollback that follows it.
+     */
+    private void requireOpenToEnd() throws SQLException {
+        SessionException cause = broken;
+        if (cause != null && cause.is(Condition.OUTCOME_UNKNOWN)) {
+            throw Failures.of(cause);
+        }
+        open();
+    }
+
+    /**
+     * Closes the connection if its session is permanently unusable, and returns the failure to report. That failure then has
+     * an SQLState of class 08, which makes pools evict the connection.
+     */
+    private SessionException closeIfBroken(SessionException failure) {
+        if (!session.gaveUp()) {
+            return failure;
+        }
+        SessionException reported = failure;
+        if (failure.is(Condition.CONFLICT) || failure.is(Condition.CANCELLED)) { // both promise a usable connection
+            reported = connectionLost();
+            reported.initCause(failure);
+        } else if (!failure.sqlState().startsWith("08")) {
+            return failure; // the statement's own error; the next call reports the loss
+        }
+        broken = reported;
+        session.close();
+        return reported;
+    }
+
+    private static SessionException connectionLost() {
+        return new SessionException(
+                Condition.UNREACHABLE,
+                "the connection to the database is lost, and its open transaction was rolled back; open a new connection");
     }
 
     private void end() {
@@ -224,15 +271,23 @@ final class Conversation {
     }
 
     synchronized boolean answers(int timeoutMillis) {
-        boolean answers = !closed && session.answers(timeoutMillis);
+        if (closed()) {
+            return false;
+        }
+        boolean answers = session.answers(timeoutMillis);
+        if (session.gaveUp()) {
+            var unused = closeIfBroken(connectionLost());
+            return false;
+        }
         if (begun && lost == null && !session.inTransaction()) {
             lost = new SessionException(Condition.CONFLICT, "the database has lost it; nothing was kept");
         }
         return answers;
     }
 
+    /** Returns whether the application has closed the connection, or a call has reported that the connection is lost. */
     boolean closed() {
-        return closed || session.gaveUp();
+        return closed || broken != null;
     }
 
     void close() {
@@ -246,7 +301,10 @@ final class Conversation {
 
     void open() throws SQLException {
         if (closed()) {
-            throw Failures.of(Condition.CLOSED, "the connection is closed");
+            SessionException cause = broken;
+            throw Failures.of(
+                    Condition.CLOSED,
+                    cause == null ? "the connection is closed" : "the connection was closed by an earlier error: " + cause.getMessage());
         }
     }
 
@@ -284,7 +342,7 @@ final class Conversation {
             if (goesOn && lost == null && !session.inTransaction()) {
                 lost = e;
             }
-            throw Failures.of(e);
+            throw Failures.of(closeIfBroken(e));
         } finally {
             running = null;
             begun = session.inTransaction();

@@ -80,7 +80,8 @@ class RemoteMistakesTest {
             assertThat(connection.getMetaData().getURL()).isEqualTo(url);
             server.close();
             SQLException lost = catchThrowableOfType(SQLException.class, () -> statement.execute("SELECT 1"));
-            assertThat(lost.getSQLState()).isIn("08001", "40001"); // whether it had been sent yet
+            assertThat(lost.getSQLState()).isEqualTo("08001");
+ assertThat(connection.isClosed()).isTrue();
             assertThat(connection.isValid(1)).isFalse();
         }
         assertThat(refused(url).getMessage()).contains("refused", ";");

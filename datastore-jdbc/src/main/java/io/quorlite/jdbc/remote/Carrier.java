@@ -16,6 +16,11 @@ public interface Carrier extends AutoCloseable {
     /** The longest message that is taken. */
     int messageBytesMax();
 
+    /** Returns whether the transport has ended permanently, so that no further message can reach a host. */
+    default boolean isClosed() {
+        return false;
+    }
+
     /** The session that it was made for is over. Idempotent. */
     @Override
     void close();

@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A session that a {@link SessionHost} keeps. What was sent is never sent again: where its answer is lost, and something of it may be kept,
  * the outcome is unknown; else it is a conflict, which is safe to repeat. Outside of transactions it outlives its host's forgetting it.
+ *
+ * <p>If the carrier has ended permanently, a retry cannot succeed. The session then closes itself and reports {@link
+ * Condition#UNREACHABLE} instead of a conflict.
  */
 public final class RemoteSession implements Session {
     /** A call under way. */
@@ -101,7 +104,7 @@ public final class RemoteSession implements Session {
             return given.apply(answer);
         } catch (CarrierException e) {
             boolean late = impatient && System.nanoTime() - sinceNanos >= TimeUnit.MILLISECONDS.toNanos(patience);
-            throw late ? givenUp(step, e) : lost(step, e);
+            throw late || carrier.isClosed() ? givenUp(step, e) : lost(step, e);
         } catch (MalformedMessageException e) {
             throw lost(step, new CarrierException(true, "the database's answer makes no sense: " + e.getMessage()));
         }
@@ -229,11 +232,12 @@ public final class RemoteSession implements Session {
         SessionException lost = lost(step, failure);
         gaveUp = true;
         close();
-        return lost.is(Condition.OUTCOME_UNKNOWN)
-                ? lost
-                : new SessionException(
-                        Condition.UNREACHABLE,
-                        failure.getMessage() + "; the connection is closed, and nothing was kept");
+        if (lost.is(Condition.OUTCOME_UNKNOWN)) {
+            return lost;
+        }
+        // The statement of a result may have been committed before a later page of the result is lost.
+        String outcome = step instanceof Fetch ? "" : ", and nothing was committed";
+        return new SessionException(Condition.UNREACHABLE, failure.getMessage() + "; the connection is closed" + outcome);
     }
 
     /** There is no transaction any more. */
@@ -342,7 +346,7 @@ public final class RemoteSession implements Session {
 
     @Override
     public boolean gaveUp() {
-        return gaveUp;
+        return gaveUp || !closed && carrier.isClosed();
     }
 
     @Override

@@ -66,7 +66,10 @@ public interface Session extends AutoCloseable {
      */
     default void giveUpAfter(int millis) {}
 
-    /** Whether it has closed itself. */
+    /**
+     * Returns whether the session is permanently unusable: a response took longer than {@link #giveUpAfter} allows, the
+     * connection to the node is lost, or the embedded database is closed. A leader change does not have that effect.
+     */
     default boolean gaveUp() {
         return false;
     }

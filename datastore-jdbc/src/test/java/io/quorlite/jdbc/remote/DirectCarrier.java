@@ -26,6 +26,8 @@ final class DirectCarrier implements Carrier {
     private final Deque<Fate> fates = new ArrayDeque<>();
     private final Deque<byte[]> late = new ArrayDeque<>();
     private Fate otherwise = Fate.DELIVERED;
+    private boolean endsAtFirstLoss;
+    private boolean ended;
 
     /** @param waitMillis after which a call that runs is asked for again */
     DirectCarrier(HostedClient host, int patienceMillis, int waitMillis) {
@@ -45,6 +47,21 @@ final class DirectCarrier implements Carrier {
         otherwise = fate;
     }
 
+    /** Makes the first lost message end the transport permanently, as a broken TCP connection does. */
+    synchronized void endAtFirstLoss() {
+        endsAtFirstLoss = true;
+    }
+
+    /** Ends the transport permanently while no message is in flight. */
+    synchronized void end() {
+        ended = true;
+    }
+
+    @Override
+    public synchronized boolean isClosed() {
+        return ended;
+    }
+
     synchronized void deliverLate() {
         late.forEach(host::answer);
         late.clear();
@@ -52,7 +69,8 @@ final class DirectCarrier implements Carrier {
 
     @Override
     public synchronized CompletableFuture<byte[]> ask(byte[] message) {
-        Fate fate = fates.isEmpty() ? otherwise : fates.remove();
+        Fate fate = ended ? Fate.NOT_SENT : fates.isEmpty() ? otherwise : fates.remove();
+ ended |= endsAtFirstLoss && fate != Fate.DELIVERED;
         if (fate == Fate.LATE) {
             late.add(message);
         }
