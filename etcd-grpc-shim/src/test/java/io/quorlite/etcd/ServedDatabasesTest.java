@@ -82,8 +82,9 @@ class ServedDatabasesTest {
                 client.get(60, TimeUnit.SECONDS);
             }
             threads.shutdown();
-            check(hosts);
-        } finally {
+            for (int first = 0; first < hosts.size(); first++) {
+ check(hosts, first);
+ } } finally {
             servers.values().forEach(EtcdServer::close);
         }
     }
@@ -156,10 +157,12 @@ class ServedDatabasesTest {
         }
     }
 
-    private void check(List<String> hosts) throws SQLException {
-        try (Connection connection = connect(hosts, 1);
+    /** Reads several pages in a transaction, which a follower fetches from the leader. */
+ private void check(List<String> hosts, int first) throws SQLException {
+        try (Connection connection = connect(hosts, first);
                 Statement statement = connection.createStatement()) {
-            Set<String> done = new HashSet<>();
+            statement.setFetchSize(ENOUGH / 2);
+Set<String> done = new HashSet<>();
             try (ResultSet rows = statement.executeQuery("SELECT id FROM done")) {
                 while (rows.next()) {
                     done.add(rows.getString(1));

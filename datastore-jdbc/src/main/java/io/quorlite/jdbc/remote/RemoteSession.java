@@ -197,9 +197,17 @@ public final class RemoteSession implements Session {
         if (page.last()) {
             return page;
         }
-        long cursor = cursorsBefore + page.cursor();
-        lastCursor = Math.max(lastCursor, cursor);
+        long cursor = page.cursor() + Long.signum(page.cursor()) * cursorsBefore;
+        lastCursor = Math.max(lastCursor, Math.abs(cursor));
         return new Page(page.rows(), cursor);
+    }
+
+    /**
+     * Returns the host's number of a cursor, or {@link Page#END} if the cursor belongs to an earlier session. A follower
+     * gives negative numbers to the cursors that it has open on the leader.
+     */
+    private long atHost(long cursor) {
+        return Math.abs(cursor) <= cursorsBefore ? Page.END : cursor - Long.signum(cursor) * cursorsBefore;
     }
 
     private void remember(Step step) {
@@ -270,19 +278,21 @@ public final class RemoteSession implements Session {
 
     @Override
     public Page fetch(long cursor, int rows) throws SessionException {
-        if (cursor <= cursorsBefore) {
+        long hosted = atHost(cursor);
+ if (hosted == Page.END) {
             throw cursorEnded();
         }
-        return numbered(call(new Fetch(cursor - cursorsBefore, rows), 0, SessionAnswer::page));
+        return numbered(call(new Fetch(hosted, rows), 0, SessionAnswer::page));
     }
 
     /** The host hears of it at once, as what it holds keeps others waiting, and with the next call, as a message may get lost. */
     @Override
     public void discard(long cursor) {
-        if (!closed && cursor > cursorsBefore) {
-            discarded.add(cursor - cursorsBefore);
-            var unused = carrier.ask(Ask.discard(id, cursor - cursorsBefore));
-        }
+        long hosted = atHost(cursor);
+ if (!closed && hosted != Page.END) {
+ discarded.add(hosted);
+ var unused = carrier.ask(Ask.discard(id, hosted));
+ }
     }
 
     /** The host hears of it with the next call. */
