@@ -1,4 +1,8 @@
 package io.quorlite.datastore;
+import io.quorlite.datastore.DatastoreException.Kind;
+import java.util.stream.Collectors;
+import java.util.Objects;
+import java.util.Set;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -33,8 +37,9 @@ final class DatastoreSimulation {
     /**
      * @param calls how many calls clients made
      * @param sqlWrites how many writes to SQL databases were kept
-     */
-    record Outcome(List<String> breaches, List<String> trace, int calls, long entries, int sqlWrites) {}
+ * @param tooLarge the kinds of failure of writes whose results exceeded the heap
+ */
+ record Outcome(List<String> breaches, List<String> trace, int calls, long entries, int sqlWrites, Set<Kind> tooLarge) {}
 
     private final Simulation simulation;
     private final SimulatedCluster cluster;
@@ -46,7 +51,7 @@ final class DatastoreSimulation {
     private DatastoreSimulation(long seed, SimulationMutant mutant, boolean sqlite, boolean tracing, Path root) {
         this.simulation = new Simulation(seed, tracing);
         this.cluster = new SimulatedCluster(simulation, mutant, root, sqlite);
-        this.clients = new SimulatedClients(simulation, cluster);
+        this.clients = new SimulatedClients(simulation, cluster, revision -> simulation.after(0, () -> watchAround(revision)));
         this.sqlClients = sqlite ? new SimulatedSqlClients(simulation, cluster) : null;
     }
 
@@ -85,7 +90,8 @@ final class DatastoreSimulation {
                 simulation.trace(),
                 clients.calls().size(),
                 cluster.group().lastIndex(),
-                sqlClients == null ? 0 : sqlClients.count(SteppedWrite.End.KEPT));
+                sqlClients == null ? 0 : sqlClients.count(SteppedWrite.End.KEPT),
+ clients.calls().stream().filter(call -> call.resultTooLarge).map(call -> Objects.requireNonNull(call.failure)).collect(Collectors.toSet()));
     }
 
     private void watch() {
@@ -101,7 +107,16 @@ final class DatastoreSimulation {
         simulation.after(simulation.between(0, 60 * Simulation.MILLI), this::watch);
     }
 
-    private void fault() {
+    private void watchAround(long compactRevision) {
+ List<SimulatedMember> running = cluster.running();
+ if (!healing && !running.isEmpty()) {
+ SimulatedWatcher watcher = new SimulatedWatcher(simulation, simulation.pick(running));
+ watchers.add(watcher);
+ watcher.watchAround(compactRevision);
+ }
+ }
+
+ private void fault() {
         if (healing || !cluster.breaches().isEmpty()) { // a member that has stopped by itself is not there for more
             return;
         }

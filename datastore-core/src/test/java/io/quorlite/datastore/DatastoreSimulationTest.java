@@ -1,4 +1,7 @@
 package io.quorlite.datastore;
+import io.quorlite.datastore.DatastoreException.Kind;
+import java.util.EnumSet;
+import java.util.Set;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -60,7 +63,19 @@ class DatastoreSimulationTest {
         assertThat(sqlWrites).isPositive();
     }
 
-    @Hunt
+    /** Guards against a workload that no longer reaches both outcomes of a result that exceeds the heap. */
+ @Test
+ void rejectsSomeHugeResultsAndDropsOthersAfterTheCommit() {
+ Set<Kind> missing = EnumSet.of(Kind.REQUEST_TOO_LARGE, Kind.OUTCOME_UNKNOWN);
+ for (long seed = 1; seed <= MUTANT_SEEDS && !missing.isEmpty(); seed++) {
+ DatastoreSimulation.Outcome outcome = run(seed, SimulationMutant.NONE, false);
+ assertThat(outcome.breaches()).as("seed %d", seed).isEmpty();
+ missing.removeAll(outcome.tooLarge());
+ }
+ assertThat(missing).isEmpty();
+ }
+
+ @Hunt
     @Test
     void keepsItsPromisesWithFreshSeeds() throws Exception {
         SeedLoop.run("members", MINUTES, this::keepsItsPromisesWithSeed);

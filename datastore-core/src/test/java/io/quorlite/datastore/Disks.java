@@ -23,8 +23,12 @@ final class Disks {
     /** One that is never full, and has no reserve. */
     static Surroundings endless(
             LongSupplier nanoClock, LongSupplier random, Surroundings.Threads threads, Store.Factory stores) {
-        return new Surroundings(nanoClock, random, threads, stores, directory -> ENDLESS);
-    }
+        return endless(nanoClock, random, threads, stores, HeapLimits.ofThisProcess());
+ }
+
+ static Surroundings endless(LongSupplier nanoClock, LongSupplier random, Surroundings.Threads threads, Store.Factory stores, HeapLimits heap) {
+ return new Surroundings(nanoClock, random, threads, stores, directory -> ENDLESS, heap);
+ }
 
     /** The machine's surroundings, but for the disk. */
     static Surroundings on(Volume volume) {

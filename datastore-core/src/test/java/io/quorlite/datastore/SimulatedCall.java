@@ -17,6 +17,8 @@ final class SimulatedCall {
         record Renew(long leaseId) implements Request {}
 
         record Compact(long revision) implements Request {}
+
+ record Hash(long revision) implements Request {}
     }
 
     final int number;
@@ -28,19 +30,26 @@ final class SimulatedCall {
     /** The same of the serializable reads of this member in this life. */
     final long localFloor;
 
-    long completedNanos = Long.MAX_VALUE;
+    /** The newest compaction that was acknowledged before this call began. */
+ final long compacted;
+
+ long completedNanos = Long.MAX_VALUE;
 
     @Nullable Object result;
 
     @Nullable Kind failure;
 
-    SimulatedCall(int number, String member, Request request, long invokedNanos, long floor, long localFloor) {
+    /** Whether the call failed because its result did not fit in the member's heap. */
+ boolean resultTooLarge;
+
+ SimulatedCall(int number, String member, Request request, long invokedNanos, long floor, long localFloor, long compacted) {
         this.number = number;
         this.member = member;
         this.request = request;
         this.invokedNanos = invokedNanos;
         this.floor = floor;
         this.localFloor = localFloor;
+ this.compacted = compacted;
     }
 
     boolean isOpen() {

@@ -1,4 +1,7 @@
 package io.quorlite.datastore;
+import java.util.function.LongConsumer;
+import java.util.ArrayDeque;
+import java.util.Deque;
 
 import io.quorlite.command.Command;
 import io.quorlite.datastore.DatastoreException.Kind;
@@ -30,12 +33,16 @@ final class SimulatedClients {
     private final List<SimulatedCall> calls = new ArrayList<>();
     private final List<Long> leases = new ArrayList<>(); // asked for and not yet revoked by a client
     private final TreeMap<String, Long> localFloors = new TreeMap<>();
-    private long floor = 1;
+    private final Deque<Request> probes = new ArrayDeque<>(); // sent before any random request
+ private final LongConsumer onCompaction;
+private long floor = 1;
     private long lastTwice; // the newest revision known whose transaction wrote a key twice
     private long compacted = 1;
     private boolean stopping;
 
-    SimulatedClients(Simulation simulation, SimulatedCluster cluster) {
+    /** @param onCompaction is called with the revision of each compaction when it is acknowledged */
+ SimulatedClients(Simulation simulation, SimulatedCluster cluster, LongConsumer onCompaction) {
+ this.onCompaction = onCompaction;
         this.simulation = simulation;
         this.cluster = cluster;
     }
@@ -69,10 +76,10 @@ final class SimulatedClients {
             return;
         }
         SimulatedMember member = simulation.pick(running);
-        Request request = request(calls.size());
+        Request request = probes.isEmpty() ? request(calls.size()) : probes.remove();
         String life = member.life();
         SimulatedCall call = new SimulatedCall(
-                calls.size(), life, request, simulation.nowNanos(), floor, localFloors.getOrDefault(life, 1L));
+                calls.size(), life, request, simulation.nowNanos(), floor, localFloors.getOrDefault(life, 1L), compacted);
         calls.add(call);
         simulation.trace(() -> "call " + call.number + " at " + call.member + " " + request);
         make(member.store(), request).whenComplete((result, failure) -> ended(call, result, failure));
@@ -98,6 +105,7 @@ final class SimulatedClients {
                 lastTwice = Math.max(lastTwice, txn.revision());
             } else if (call.request instanceof Request.Compact compact) {
                 compacted = Math.max(compacted, compact.revision());
+ probeBoundary(compact.revision());
             }
             long seen = revisionOf(result);
             boolean local = call.request instanceof Request.Read read && read.level() == ReadLevel.SERIALIZABLE;
@@ -107,13 +115,24 @@ final class SimulatedClients {
                 floor = Math.max(floor, seen);
             }
         } else {
-            call.failure = Refusals.of(failure).kind();
+            DatastoreException refusal = Refusals.of(failure);
+ call.failure = refusal.kind();
+ call.resultTooLarge = refusal.isResultTooLarge();
         }
         simulation.trace(() -> "call " + call.number + " ended " + (failure == null ? result : call.failure));
-        simulation.after(
-                simulation.chance(0.1) ? simulation.between(0, Simulation.SECOND) : simulation.between(0, 40_000_000),
-                this::next);
-    }
+        long pauseNanosMax = simulation.chance(0.1) ? Simulation.SECOND : 40 * Simulation.MILLI;
+ simulation.after(probes.isEmpty() ? simulation.between(0, pauseNanosMax) : 0, this::next);
+ }
+
+ /** Queues a read and a hash at a compacted revision and at each of its neighbours. */
+ private void probeBoundary(long revision) {
+ for (long probed = Math.max(1, revision - 1); probed <= revision + 1; probed++) {
+ ReadLevel level = simulation.chance(0.5) ? ReadLevel.LINEARIZABLE : ReadLevel.SERIALIZABLE;
+ probes.add(new Request.Read(Op.Range.of(range(), probed, 0), level));
+ probes.add(new Request.Hash(probed));
+ }
+ onCompaction.accept(revision);
+ }
 
     static long revisionOf(@Nullable Object result) {
         if (result instanceof TxnResult txn) {
@@ -137,7 +156,9 @@ final class SimulatedClients {
             return store.keepLeaseAlive(renew.leaseId());
         } else if (request instanceof Request.Compact compact) {
             return store.compact(compact.revision(), simulation.chance(0.3));
-        }
+        } else if (request instanceof Request.Hash hash) {
+ return store.hash(hash.revision());
+ }
         throw new AssertionError(request);
     }
 
@@ -156,7 +177,8 @@ final class SimulatedClients {
             return new Request.Renew(simulation.pick(leases));
         }
         boolean atTwice = lastTwice > 0 && simulation.chance(0.5);
-        return new Request.Compact(atTwice ? lastTwice : simulation.between(Math.max(1, floor - 30), floor));
+        long oldest = simulation.chance(0.25) ? floor : Math.max(1, floor - 30);
+ return new Request.Compact(atTwice ? lastTwice : simulation.between(oldest, floor));
     }
 
     /** A revision that watches may well start from: where it is compacted to, or was asked to be. */
@@ -201,7 +223,7 @@ final class SimulatedClients {
         return new Txn(List.of(), List.of(new Op.Nested(puts), new Op.Nested(deletion)), List.of());
     }
 
-    /** As many operations as a request may have, and reads that make its result larger than itself. */
+    /** As many operations as a request may have, and reads that make its result too large for a member with a small heap. */
     private Txn large(Bytes mark) {
         List<Op> ops = new ArrayList<>();
         for (int i = 0; i < LARGE_PUTS; i++) {

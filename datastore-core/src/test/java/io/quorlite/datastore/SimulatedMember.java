@@ -1,4 +1,6 @@
 package io.quorlite.datastore;
+import java.util.TreeMap;
+import java.util.Map;
 
 import io.quorlite.replication.Member;
 import io.quorlite.replication.Replica;
@@ -20,7 +22,12 @@ import org.jspecify.annotations.Nullable;
  * A member of a simulated cluster and what happens to it: it runs, is paused, is cut off, loses its power, comes back.
  */
 final class SimulatedMember {
-    private static final class PowerLost extends Exception {
+    /** Leaves 256 KiB for the results of a log entry, which the largest transactions of the clients exceed. */
+ private static final HeapLimits SMALL_HEAP = new HeapLimits(4 << 20);
+
+ private static final HeapLimits LARGE_HEAP = new HeapLimits(1 << 30);
+
+private static final class PowerLost extends Exception {
         private static final long serialVersionUID = 1;
     }
 
@@ -31,6 +38,7 @@ final class SimulatedMember {
     private final long clockNanos;
     private final List<SimulatedExecutor> executors = new ArrayList<>();
     private final OlderSqlFiles sqlFiles;
+ private final Map<String, HeapLimits> heaps = new TreeMap<>();
     private @Nullable SimulatedExecutor sql;
     private @Nullable Datastore store;
     private @Nullable SimulatedReplica replica;
@@ -66,7 +74,12 @@ final class SimulatedMember {
         return name() + "/" + lives;
     }
 
-    boolean isRunning() {
+    /** Returns the heap of each of this member's process runs, by {@link #life}. */
+ Map<String, HeapLimits> heaps() {
+ return heaps;
+ }
+
+ boolean isRunning() {
         return store != null;
     }
 
@@ -123,8 +136,10 @@ final class SimulatedMember {
         SimulatedReplication network = cluster.mutant().network(this, cluster, log);
         replication = network;
         LongSupplier clock = () -> clockNanos + cluster.mutant().clock(simulation.nowNanos());
-        Surroundings surroundings =
-                Disks.endless(clock, simulation.random()::nextLong, this::threads, cluster.stores());
+        // Heaps differ between members and restarts, and must not affect the state that a log entry produces.
+ HeapLimits heap = simulation.chance(0.4) ? SMALL_HEAP : LARGE_HEAP;
+ heaps.put(life(), heap);
+ Surroundings surroundings = Disks.endless(clock, simulation.random()::nextLong, this::threads, cluster.stores(), heap);
         Datastore opened = Datastore.open(config.build(), (settings, identity, data) -> network, surroundings);
         store = opened;
         long applied = opened.node().state().position().appliedIndex();

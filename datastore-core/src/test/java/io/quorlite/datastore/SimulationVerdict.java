@@ -1,4 +1,8 @@
 package io.quorlite.datastore;
+import io.quorlite.mvcc.TxnResult;
+import io.quorlite.mvcc.OpResult;
+import io.quorlite.mvcc.ResultMemory;
+import java.util.Objects;
 
 import io.quorlite.command.Command;
 import io.quorlite.command.CommandCodec;
@@ -30,13 +34,21 @@ import org.jspecify.annotations.Nullable;
  */
 final class SimulationVerdict {
     private static final long SLACK_NANOS = 2_000_000; // clocks are read in milliseconds
-    private static final Set<Kind> REFUSED_BY_STATE = EnumSet.of(
+    /** More than the results of all concurrent calls take together. */
+ private static final long HUGE_RESULT_BYTES = 16 << 20;
+
+ /** A member reserves result memory in steps of this size. */
+ private static final long RESULT_SLACK_BYTES = 64 << 10;
+
+ private static final Set<Kind> REFUSED_BY_STATE = EnumSet.of(
             Kind.KEY_NOT_FOUND, Kind.LEASE_NOT_FOUND, Kind.LEASE_EXISTS, Kind.COMPACTED, Kind.FUTURE_REVISION);
 
     /** Where a command is in the log, and what the model says it did. */
     private record Placed(long index, @Nullable Object result, MvccException.@Nullable Kind refusal, boolean changed) {}
 
-    private record Grant(long ttlSeconds, long appendedNanos) {}
+    private record HashedRevisions(long compacted, long upTo) {}
+
+private record Grant(long ttlSeconds, long appendedNanos) {}
 
     /** @param byTheLeader whether it had expired, in a leader's eyes */
     private record End(long appendedNanos, boolean byTheLeader) {}
@@ -49,7 +61,9 @@ final class SimulationVerdict {
     private final TreeMap<Long, Grant> grants = new TreeMap<>();
     private final TreeMap<Long, End> ends = new TreeMap<>();
     private final Set<Long> compactions = new HashSet<>();
-    private final List<String> breaches = new ArrayList<>();
+    private final Map<String, HeapLimits> heaps = new HashMap<>();
+ private final Map<HashedRevisions, Integer> hashes = new HashMap<>();
+ private final List<String> breaches = new ArrayList<>();
 
     SimulationVerdict(CommittedLog log, List<SimulatedCall> calls) {
         this.log = log;
@@ -58,7 +72,8 @@ final class SimulationVerdict {
 
     List<String> breaches(List<SimulatedWatcher> watchers, List<SimulatedMember> members) {
         log.entries().values().forEach(this::replay);
-        calls.forEach(this::judge);
+        members.forEach(member -> heaps.putAll(member.heaps()));
+calls.forEach(this::judge);
         ends.forEach(this::judgeEnd);
         WatchRules rules = new WatchRules(events, model.compacted, compactions);
         for (SimulatedWatcher watcher : watchers) {
@@ -134,7 +149,9 @@ final class SimulationVerdict {
             judgeWrite(call, placed.getOrDefault(write.command(), List.of()));
         } else if (call.request instanceof Request.Read read) {
             judgeRead(call, read);
-        } else if (call.request instanceof Request.Renew renew && call.result instanceof Long ttl) {
+        } else if (call.request instanceof Request.Hash hash) {
+ judgeHash(call, hash.revision());
+ } else if (call.request instanceof Request.Renew renew && call.result instanceof Long ttl) {
             judgeRenewal(call, renew.leaseId(), ttl);
         }
     }
@@ -143,7 +160,9 @@ final class SimulationVerdict {
         if (found.size() > 1) {
             breaches.add("exactly once: " + found.size() + " times in the log: " + call);
         } else if (call.failure == Kind.OUTCOME_UNKNOWN) {
-            return;
+ if (call.resultTooLarge) {
+ judgeDroppedResult(call, found);
+ }
         } else if (found.isEmpty() == (call.failure == null || REFUSED_BY_STATE.contains(call.failure))) {
             breaches.add((found.isEmpty() ? "lost: " : "refused and done: ") + call);
         } else if (!found.isEmpty()) {
@@ -151,7 +170,27 @@ final class SimulationVerdict {
         }
     }
 
-    private void judgeAnswer(SimulatedCall call, Placed truth) {
+    /** Only a member with a small heap drops a result, and only the result of a committed write. */
+ private void judgeDroppedResult(SimulatedCall call, List<Placed> found) {
+ if (found.isEmpty() || found.get(0).refusal != null) {
+ breaches.add("heap: reported as committed without its result, but not committed: " + call);
+ } else if (resultLimit(call) > HUGE_RESULT_BYTES) {
+ breaches.add("heap: a member with a large heap dropped a result: " + call);
+ }
+ }
+
+ private long resultLimit(SimulatedCall call) {
+ return Objects.requireNonNull(heaps.get(call.member)).resultBytes();
+ }
+
+ private static long rowsOf(TxnResult txn) {
+ return txn.results().stream().mapToLong(result -> result instanceof OpResult.Range range ? range.result().kvs().size() : 0).sum();
+ }
+
+ private void judgeAnswer(SimulatedCall call, Placed truth) {
+ if (call.result instanceof TxnResult txn && ResultMemory.bytesOf(rowsOf(txn), 0) > resultLimit(call) + RESULT_SLACK_BYTES) {
+ breaches.add("heap: a result exceeds the member's limit: call " + call.number);
+ }
         String refusal = truth.refusal == null ? null : truth.refusal.name();
         String told = call.failure == null ? null : call.failure.name();
         if (refusal == null ? told != null : !refusal.equals(told)) {
@@ -168,7 +207,7 @@ final class SimulationVerdict {
     private void judgeRead(SimulatedCall call, Request.Read read) {
         boolean linearizable = read.level() == ReadLevel.LINEARIZABLE;
         if (!(call.result instanceof RangeResult result)) {
-            boolean impossible = call.failure == Kind.FUTURE_REVISION && linearizable
+            boolean impossible = call.failure == Kind.FUTURE_REVISION && linearizable && read.range().revision() <= call.floor
                     || call.failure == Kind.COMPACTED && read.range().revision() >= model.compacted;
             if (impossible) {
                 breaches.add("read: no reason to refuse: " + call);
@@ -180,6 +219,9 @@ final class SimulationVerdict {
         }
         long at =
                 read.range().revision() == 0 ? result.revision() : read.range().revision();
+ if (at > result.revision() || (linearizable && at < call.compacted)) {
+ breaches.add("read: served a future or compacted revision: " + call);
+ }
         List<KeyValue> truth = stateAt(at).values().stream()
                 .filter(kv -> read.range().keys().contains(kv.key()))
                 .toList();
@@ -188,7 +230,24 @@ final class SimulationVerdict {
         }
     }
 
-    private void judgeRenewal(SimulatedCall call, long leaseId, long ttlSeconds) {
+    /** Hashes are local. Members agree on a hash if they have compacted to the same revision. */
+ private void judgeHash(SimulatedCall call, long revision) {
+ if (call.result instanceof HashResult result) {
+ if (result.hashRevision() != revision || revision < result.compactRevision() || revision > result.currentRevision()) {
+ breaches.add("hash: of a revision that the member does not have: " + call);
+ }
+ Integer other = hashes.putIfAbsent(new HashedRevisions(result.compactRevision(), revision), result.hash());
+ if (other != null && other != result.hash()) {
+ breaches.add("hash: an earlier call returned " + other + ": " + call);
+ }
+ } else if (call.failure == Kind.CORRUPT
+ || (call.failure == Kind.COMPACTED && revision >= model.compacted)
+ || (call.failure == Kind.FUTURE_REVISION && revision <= call.localFloor)) {
+ breaches.add("hash: no reason to reject: " + call);
+ }
+ }
+
+ private void judgeRenewal(SimulatedCall call, long leaseId, long ttlSeconds) {
         End end = ends.get(leaseId);
         Grant grant = grants.get(leaseId);
         if (ttlSeconds > 0 && end != null && end.appendedNanos < call.invokedNanos) {
