@@ -1,4 +1,9 @@
 package io.quorlite.faults.kubernetes;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import java.nio.file.Files;
+import java.net.URI;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,6 +19,7 @@ import org.junit.jupiter.api.Test;
 @RealTime
 @SingleJdk
 @SafetyVerdict
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class OneNodeIT extends OnCluster {
     OneNodeIT() {
         super(1);
@@ -37,5 +43,29 @@ class OneNodeIT extends OnCluster {
         Version written = ConfigMaps.version(objects.create("a", "one").expect(201));
         plane().server(2).restart();
         assertThat(ConfigMaps.version(objects.get("a").expect(200))).isEqualTo(written);
+    }
+
+
+    /**
+     * The API servers keep running, because the Unix socket needs no certificate of the new cluster. This test is the last,
+     * because it leaves a cluster of three nodes.
+     */
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void apiServersRelistAfterRestoreOnFreshNodes() throws Exception {
+        new RestoreScenario(cluster(), plane()).run(backup -> {
+            AgentNode first = cluster().node(1);
+            first.kill();
+            Files.move(first.directory(), cluster().folder().resolve("lost"));
+            startFresh(first, "restore", backup.toString());
+            for (int number = 2; number <= 3; number++) {
+                startFresh(cluster().node(number), "join", first.ok("add-node", "-o", "quiet").out().strip());
+            }
+        });
+    }
+
+    private static void startFresh(AgentNode node, String command, String argument) throws Exception {
+        String name = String.valueOf(node.directory().getFileName());
+        node.ok(command, argument, "--name", name, "--advertise", URI.create(node.url()).getHost());
     }
 }

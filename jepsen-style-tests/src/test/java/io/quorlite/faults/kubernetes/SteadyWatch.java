@@ -40,7 +40,8 @@ final class SteadyWatch implements AutoCloseable {
     static SteadyWatch begin(ConfigMaps objects) throws IOException {
         JsonObject list = objects.list("?limit=1").expect(200);
         SteadyWatch watch = new SteadyWatch(objects, ConfigMaps.revision(list));
-        watch.thread.start();
+        watch.thread.setDaemon(true);
+watch.thread.start();
         return watch;
     }
 
@@ -60,7 +61,10 @@ final class SteadyWatch implements AutoCloseable {
         }
     }
 
-    private void take(JsonObject line) {
+    private synchronized void take(JsonObject line) {
+ if (stop) {
+ return;
+ }
         String type = line.get("type").getAsString();
         JsonObject object = line.getAsJsonObject("object");
         if (type.equals("ERROR")) {
@@ -104,9 +108,9 @@ final class SteadyWatch implements AutoCloseable {
         return Optional.ofNullable(end);
     }
 
-    @Override
-    public void close() throws InterruptedException {
-        stop = true;
-        thread.join(TimeUnit.SECONDS.toMillis(10L * SECONDS));
-    }
+    /** Stops recording events. The thread exits after the open request has timed out, and the caller does not wait for it. */
+ @Override
+ public synchronized void close() {
+ stop = true;
+ }
 }

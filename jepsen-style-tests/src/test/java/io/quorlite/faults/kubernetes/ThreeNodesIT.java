@@ -44,4 +44,10 @@ class ThreeNodesIT extends OnCluster {
             System.out.println(kills + " leaders killed in " + SECONDS + " s: " + objects.judge());
         }
     }
+
+
+    @Test
+    void apiServersRelistAfterLiveRestore() throws Exception {
+        new RestoreScenario(cluster(), plane()).run(backup -> cluster().node(1).ok("restore", backup.toString(), "--yes"));
+    }
 }
