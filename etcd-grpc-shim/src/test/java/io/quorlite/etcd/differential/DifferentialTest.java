@@ -54,7 +54,10 @@ class DifferentialTest {
     /** And so many one with locks, elections and alarms. */
     private static final int TURNS_EVERY = 4;
 
-    private static final int TRIES = 20;
+    /** One sequence in this many ends with requests at the boundary of a compaction. */
+ private static final int BOUNDARY_EVERY = 8;
+
+private static final int TRIES = 20;
 
     /** The number of sequences in one try. */
     private static final int BATCH = SEQUENCES / TRIES;
@@ -153,7 +156,11 @@ class DifferentialTest {
             sequence.addAll(turns.nextInt(STEPS), new TurnSteps(turns).steps());
             sequence.addAll(new OperatorSteps(turns).steps());
         }
-        return sequence;
+        Random boundary = new Random(random.nextLong());
+ if (boundary.nextInt(BOUNDARY_EVERY) == 0) {
+ sequence.addAll(new BoundarySteps(boundary).steps());
+ }
+ return sequence;
     }
 
     @Provide

@@ -1,4 +1,5 @@
 package io.quorlite.etcd.differential;
+import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -66,6 +67,14 @@ class KnownDifferencesTest {
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
     void isMendedWithKeysWrittenTwice(long seed) throws Exception {
         assertThat(pair.difference(new WrittenTwice(new Random(seed)).steps())).isEmpty();
+    }
+
+    @Test
+    void requestsAtTheCompactedRevisionMatchEtcd() throws Exception {
+        BoundarySteps boundary = new BoundarySteps(new Random(1));
+        for (int i = 0; i < 8; i++) {
+            assertThat(pair.difference(boundary.steps())).isEmpty();
+        }
     }
 
     /** Locks and elections, each several times. */

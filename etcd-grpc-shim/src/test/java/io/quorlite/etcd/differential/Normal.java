@@ -1,4 +1,5 @@
 package io.quorlite.etcd.differential;
+import io.quorlite.etcd.proto.rpc.HashKVResponse;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
@@ -43,6 +44,11 @@ final class Normal {
                     .sorted(Comparator.comparing(AlarmMember::getAlarm).thenComparing(AlarmMember::getMemberID))
                     .toList();
             alarms.clearAlarms().addAllAlarms(sorted);
+        }
+        if (answer instanceof HashKVResponse.Builder hash) {
+            // The algorithms differ. At the compacted revision, etcd may return the hash that its compaction computed, with
+            // the previous compacted revision. Only etcd 3.6 reports the hashed revision.
+            hash.clearHash().clearCompactRevision().clearHashRevision();
         }
         var header = answer.getDescriptorForType().findFieldByName("header");
         if (header != null && answer.hasField(header)) {

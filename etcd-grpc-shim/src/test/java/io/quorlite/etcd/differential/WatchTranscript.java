@@ -98,7 +98,11 @@ final class WatchTranscript implements AutoCloseable {
         await(() -> lastRevision.getOrDefault(watch, 0L) >= revision, "revision " + revision + " of watch " + watch);
     }
 
-    /** Waits until every creation was answered, so that what is written next is behind it on both servers. */
+    synchronized void awaitCancelled(long watch) throws InterruptedException {
+ await(() -> said.getOrDefault(watch, List.of()).stream().anyMatch(line -> line.startsWith("cancelled")), "the cancellation of watch " + watch);
+ }
+
+ /** Waits until every creation was answered, so that what is written next is behind it on both servers. */
     synchronized void awaitCreations() throws InterruptedException {
         await(() -> answeredCreations == creations, "answers to " + creations + " creations, not " + answeredCreations);
     }
