@@ -95,7 +95,12 @@ public final class Worker implements AutoCloseable {
         this.node = node;
     }
 
-    /** Its connection to the SQL database. */
+    /** Sends the following calls to the node with the next number. */
+ public void goToNext() {
+ node = (node + 1) % cluster.size();
+ }
+
+ /** Its connection to the SQL database. */
     public SqlClient sql() {
         return sql;
     }

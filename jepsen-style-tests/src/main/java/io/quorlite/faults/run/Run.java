@@ -148,14 +148,14 @@ public final class Run {
         watchers.start("watches", 100, () -> watching.look(true));
         LeaderLog leaders = new LeaderLog(cluster, history);
         watchers.start("leaders", 100, leaders::look);
-        harm(cluster, history);
+        harm(cluster, history, watching);
         recover(cluster, history);
         watchers.stop();
         finish(cluster, history, watching);
     }
 
     /** Load and faults, until the time is over. */
-    private void harm(FaultCluster cluster, HistoryRecorder history) throws IOException, InterruptedException {
+    private void harm(FaultCluster cluster, HistoryRecorder history, Watching watching) throws IOException, InterruptedException {
         history.phase("load");
         Crew crew = new Crew();
         for (int i = 0; i < WORKERS; i++) {
@@ -163,7 +163,7 @@ public final class Run {
             crew.start("worker-" + i, 0, () -> load.step(worker));
         }
         Compacting compacting = new Compacting(worker(cluster, history, 2));
-        crew.start("compactor", 1_000, compacting::step);
+        crew.start("compactor", 1_000, () -> compacting.stepAndProbe(watching));
         Nemesis nemesis = new Nemesis(cluster, history, cell.faults(), cell.seed());
         nemesis.start();
         TimeUnit.SECONDS.sleep(cell.seconds());
