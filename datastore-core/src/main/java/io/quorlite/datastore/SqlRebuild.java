@@ -171,7 +171,7 @@ final class SqlRebuild implements AutoCloseable {
             if (database == null || !database.hasMoreRoom()) {
                 roomless = true;
             } else if (database.keepsUndone()) {
-                log.info("{} has more room, and goes on with its SQL database {}", name, Long.toHexString(id));
+                log.info("{} resumes its paused SQL database {}", name, Long.toHexString(id));
                 databases.takeUp(id);
             } else {
                 wanted.add(id);

@@ -261,8 +261,8 @@ final class LeaderTransactions {
         return SqlTokens.first(sql, 1).stream().anyMatch(verb -> FREEING.contains(verb.toUpperCase(Locale.ROOT)));
     }
 
-    private void end(Turn turn, OwnTransaction transaction, boolean keep) throws SQLException {
-        if (keep && !transaction.isOver()) {
+    private void end(Turn turn, OwnTransaction transaction, boolean keep) throws SQLException, SqlFailure { if (keep && !transaction.isOver()) {
+ transaction.flush();
             turn.kept = transaction.hasChanged();
             turns.round().finish();
         } else {
@@ -292,7 +292,9 @@ final class LeaderTransactions {
             } catch (SqlFailure e) {
                 failure = e;
             } catch (SQLException e) {
-                throw broken(StorageException.of("using the writer", e));
+                throw abort(turn, e);
+ } catch (OwnRound.ReplayException e) {
+ throw abort(turn, e.reason());
             } catch (RuntimeException | Error e) {
                 throw broken(e); // want of memory, too, may have come anywhere within, and nobody else ends the use
             }
@@ -305,6 +307,17 @@ final class LeaderTransactions {
                 throw told;
             }
         }
+    }
+
+    /** Discards the open commit group after an error outside a client's statement, unless the storage itself has failed. */
+    private SqlFailure abort(Turn turn, SQLException cause) {
+        SqliteError error = SqliteError.of(cause);
+        if (error.isStorageFailure()) {
+            return broken(StorageException.of("using the writer", cause));
+        }
+        SqlFailure failure = SqlFailure.conflict("the transaction was rolled back with its commit group (" + error.message() + "); retry it");
+        turns.abort(turn, failure);
+        return failure;
     }
 
     private SqlFailure broken(Throwable cause) {

@@ -73,10 +73,13 @@ final class OwnNames {
         SqlTokens tokens = new SqlTokens(sql);
         while (tokens.next()) {
             boolean isName = texts || sql.charAt(tokens.start()) != '\'';
-            if (isName && tokens.name().toLowerCase(Locale.ROOT).startsWith(PREFIX)) {
-                throw SqlFailure.refused("names that begin with " + PREFIX
-                        + " are the cluster's; use another, and a parameter for a text that begins so");
-            }
+            if (isName) { refuseName(tokens.name()); } } }
+
+    /** Rejects a reserved name, given without quotes. */
+    static void refuseName(String name) throws SqlFailure {
+        if (name.toLowerCase(Locale.ROOT).startsWith(PREFIX)) {
+            throw SqlFailure.refused("names that begin with " + PREFIX
+                    + " are the cluster's; use another, and a parameter for a text that begins so");
         }
     }
 

@@ -165,14 +165,26 @@ final class OwnRound {
                 current.again();
             }
         } catch (SQLException e) {
-            throw StorageException.of("repeating a round", e);
+            throw new ReplayException(e);
         }
     }
 
     void requireSame(long repeated, long before) {
         if (repeated != before) {
-            throw new StorageException("statements that ran again did something else");
+            throw new ReplayException(new SQLException("replayed statements gave different results")); } }
+
+    /** A failure to rebuild the commit group after a rollback. Nothing of the group was proposed, so it can be discarded. */
+    static final class ReplayException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        private final SQLException reason;
+
+        ReplayException(SQLException reason) {
+            super("cannot replay the open commit group", reason);
+            this.reason = reason;
         }
+
+        SQLException reason() { return reason; }
     }
 
     /** What goes into the log. */

@@ -22,6 +22,9 @@ final class OwnTransaction implements Transcript.Answering {
     static final int STATEMENTS_MAX = 100_000;
     static final long BYTES_MAX = 8 << 20;
 
+    /** Makes virtual tables write what they buffer. The transaction's own savepoint releases this one. */
+    private static final SqlStatement FLUSH = new SqlStatement("SAVEPOINT " + RoundTable.NAME + "_flush", 0, false, 0, null, 0, List.of());
+
     private final SqlWriter writer;
     private final OwnRound round;
     private final long seed;
@@ -34,6 +37,7 @@ final class OwnTransaction implements Transcript.Answering {
     private boolean changed;
     private boolean changedSchema;
     private boolean over;
+    private boolean wroteVirtualTable;
 
     OwnTransaction(SqlWriter writer, OwnRound round, long seed, Memory memory) throws SQLException {
         this.writer = writer;
@@ -113,12 +117,39 @@ final class OwnTransaction implements Transcript.Answering {
                     ? change(traits, parameters, nowMillis)
                     : query(traits, parameters, nowMillis, ordinal);
         } catch (SQLException e) {
-            SqliteError error = SqliteError.of(e);
-            round.repeat();
-            // Where nobody wants it, nothing may follow: behind a rollback of SQLite's it would stay.
-            boolean ends = error.isInterrupt() || writer.isUnwanted();
-            throw ends ? SqlFailure.cancelled() : error.failure();
+            throw undone(SqliteError.of(e));
         }
+    }
+
+    /** Rebuilds the commit group without the statement that failed, and returns the failure for the client. */
+    private SqlFailure undone(SqliteError error) {
+        round.repeat();
+        // If the group is unwanted, no statement may follow: after a rollback by SQLite it would be committed.
+        return error.isInterrupt() || writer.isUnwanted() ? SqlFailure.cancelled() : error.failure();
+    }
+
+    /**
+     * Makes virtual tables write what they buffer, as the last statement of this transaction. A full-text index would otherwise write during the next
+     * transaction or the commit, where an error is no longer this client's alone. The statement is replicated, so all members write at the same point.
+     *
+     * @throws SqlFailure if a virtual table cannot write; the caller must roll this transaction back
+     */
+    void flush() throws SqlFailure {
+        if (!wroteVirtualTable || !changed) {
+            return;
+        }
+        SqliteError error;
+        try {
+            error = run(FLUSH, Answers.UNREAD).error();
+        } catch (SQLException e) {
+            error = SqliteError.of(e);
+        }
+        if (error != null) {
+            throw undone(error);
+        }
+        kept.add(FLUSH);
+        hash = run.hash();
+        bytes += FLUSH.bytes() + SqlStatement.textBytes(FLUSH.text());
     }
 
     private SqlResult analyzeAll(long nowMillis, int ordinal) throws SqlFailure {
@@ -227,6 +258,7 @@ final class OwnTransaction implements Transcript.Answering {
         hash = run.hash();
         bytes += cost;
         texts.add(statement.text());
+ wroteVirtualTable |= traits.writesVirtualTable();
         changed |= traits.role() == Role.WRITE && (error == null || traits.mayFailHalfway());
         if (traits.changesSchema() || traits.role() == Role.SAVEPOINT) { // which may have undone such a change
             writer.schemaChanged();

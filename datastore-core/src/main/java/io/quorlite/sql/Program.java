@@ -36,6 +36,7 @@ final class Program {
     private boolean changesSchema;
     private boolean mayFail;
     private boolean writesVirtual;
+    private boolean reachesVirtual;
     private boolean vacuum;
     private boolean vacuumInto;
     private @Nullable String savepoint;
@@ -78,6 +79,7 @@ final class Program {
             case "Halt", "HaltIfNull" -> fails(p2);
             case "VUpdate" -> {
                 writesVirtual |= programs == 1 && p1 != 0;
+ reachesVirtual = true;
                 fails(p5);
             }
             case "SetCookie" -> changesSchema |= p2 == SCHEMA_COOKIE;
@@ -120,6 +122,9 @@ final class Program {
     boolean writes() {
         return writes;
     }
+
+    /** Returns whether the statement or one of its triggers writes to a virtual table. */
+    boolean writesVirtualTable() { return reachesVirtual; }
 
     boolean writesTemp() {
         return writesTemp;

@@ -1,4 +1,8 @@
 package io.quorlite.sql;
+import java.io.IOException;
+import java.sql.SQLException;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 import io.quorlite.sqlite.CorruptDatabaseException;
 import java.util.function.Consumer;
@@ -9,13 +13,23 @@ import org.slf4j.LoggerFactory;
 final class Soundness implements Consumer<Throwable> {
     private static final Logger log = LoggerFactory.getLogger(Soundness.class);
 
+    /** The delay before a suspended database is reopened. */
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
+
     private final long id;
     private final Consumer<Throwable> fatal;
-    private volatile boolean needsCopy;
+    private final Runnable stopApplying;
+ private volatile boolean needsCopy;
+ private volatile @Nullable Throwable suspendedBy;
+ private volatile long suspendedNanos;
     private volatile boolean lacksRoom;
 
-    /** @param fatal hears of errors that no copy mends */
-    Soundness(long id, Consumer<Throwable> fatal) {
+    /**
+     * @param fatal is called with errors of the disk, which stop the member
+     * @param stopApplying stops applying log entries to this database
+     */
+    Soundness(long id, Consumer<Throwable> fatal, Runnable stopApplying) {
+        this.stopApplying = stopApplying;
         this.id = id;
         this.fatal = fatal;
     }
@@ -25,10 +39,32 @@ final class Soundness implements Consumer<Throwable> {
     public void accept(Throwable error) {
         if (error instanceof CorruptDatabaseException) {
             lost("is damaged: " + error.getMessage());
-        } else {
-            fatal.accept(error);
+        } else if (isDiskError(error)) { fatal.accept(error); } else { suspend(error); } }
+
+    private static boolean isDiskError(Throwable error) {
+        for (Throwable cause = error; cause != null; cause = cause.getCause()) {
+            if (cause instanceof IOException) {
+                return true;
+            }
+            if (cause instanceof SQLException sql && (SqliteError.of(sql).isStorageFailure() || SqliteError.of(sql).isFull())) {
+                return true;
+            }
         }
+        return false;
     }
+
+    /** Takes only this database out of service. Its file is intact, and the member retains the log for it, as on a full disk. */
+    private void suspend(Throwable error) {
+        log.error("the SQL database {} is suspended on this member after an error, and is reopened in {} s", Long.toHexString(id), TimeUnit.NANOSECONDS.toSeconds(RETRY_NANOS), error);
+        stopApplying.run();
+        suspendedNanos = System.nanoTime();
+        suspendedBy = error;
+    }
+
+    boolean isSuspended() { return suspendedBy != null; }
+
+    /** Returns whether a suspended database is due to be reopened. */
+    boolean isRetryDue() { return System.nanoTime() - suspendedNanos >= RETRY_NANOS; }
 
     /** It stays as it is until a copy takes its place. */
     void lost(String reason) {
@@ -56,6 +92,9 @@ final class Soundness implements Consumer<Throwable> {
     }
 
     void require() throws SqlFailure {
+        if (suspendedBy != null) {
+            throw new SqlFailure(SqlFailure.Kind.UNAVAILABLE, "this member has suspended the database after an error (" + suspendedBy + "); retry on another member");
+        }
         if (lacksRoom) {
             throw new SqlFailure(
                     SqlFailure.Kind.UNAVAILABLE,

@@ -41,7 +41,7 @@ public final class SqlDatabase implements AutoCloseable {
      * @param seeds numbers that do not come twice on any member
      * @param refusal of changes; null where they are taken
      * @param threads run what takes long, two tasks of each database at most at the same time
-     * @param fatal hears of an error after which the member must stop
+     * @param fatal is called with an error of the disk, after which the member must stop
      * @param room for what the log brings
      */
     public record Surroundings(
@@ -103,7 +103,7 @@ public final class SqlDatabase implements AutoCloseable {
         this.id = id;
         this.surroundings = surroundings;
         this.quota = quota;
-        this.soundness = new Soundness(id, surroundings.fatal());
+        this.soundness = new Soundness(id, surroundings.fatal(), this::stop);
         this.sessions = new OpenSessions(surroundings.threads(), soundness);
         this.queue = new ApplyQueue(surroundings.threads(), passed, soundness);
         this.undone = new UndoneRounds(
@@ -309,8 +309,8 @@ public final class SqlDatabase implements AutoCloseable {
     }
 
     private void meet(SqlRound round, long index, long term) {
-        OpenDatabase taken = take();
         long freeBytes = surroundings.room().freeBytes();
+ OpenDatabase taken = take();
         try {
             RoundPosition had = taken.position();
             long next = had.sequence() + 1;
@@ -349,14 +349,14 @@ public final class SqlDatabase implements AutoCloseable {
         return soundness.needsCopy();
     }
 
-    /** Whether this member's disk has no room for what the log has: it serves nobody, and goes on when there is more. */
+    /** Returns whether applying is paused, because the disk is full or after an error. The database serves no client until it is reopened. */
     public boolean lacksRoom() {
-        return soundness.lacksRoom();
+        return soundness.lacksRoom() || soundness.isSuspended();
     }
 
-    /** Whether there is more than when it lacked some. */
+    /** Returns whether a paused database should be reopened: the disk has more free space, or the delay after an error has passed. */
     public boolean hasMoreRoom() {
-        return surroundings.room().freeBytes() >= wantedBytes;
+        return soundness.isSuspended() ? soundness.isRetryDue() : surroundings.room().freeBytes() >= wantedBytes;
     }
 
     /** Whether it keeps all that it was given meanwhile: else only a copy, or the log from its beginning, has that. */

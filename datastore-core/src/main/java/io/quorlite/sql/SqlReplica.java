@@ -229,14 +229,13 @@ final class SqlReplica implements AutoCloseable {
         RoundPosition reached = position.next(round.resultHash(), index, term);
         SqliteError refused = null;
         try {
-            writer.write(reached);
-            long bytes = writer.bytes(); // now: afterwards it would take a transaction of its own
             try {
-                writer.commit();
-                length.accept(bytes);
+ writer.write(reached);
+ long bytes = writer.bytes(); // now: afterwards it would take a transaction of its own
+ writer.commit(); length.accept(bytes);
             } catch (SQLException e) {
                 refused = SqliteError.of(e);
-                if (!round.alone() || refused.isMachines()) {
+                if (refused.isMachines()) {
                     throw e;
                 }
                 reached = skip(round, refused, index, term);
@@ -269,7 +268,7 @@ final class SqlReplica implements AutoCloseable {
         checkpointer.persist();
     }
 
-    /** The constraints of a round that is alone are checked by its commit; where they do not hold, only that is remembered. */
+    /** Records only the error of a commit that fails on every member, because of a deferred constraint or a virtual table that cannot write. */
     private RoundPosition skip(SqlRound round, SqliteError refused, long index, long term) throws SQLException {
         writer.rollback();
         ResultHash hash = new ResultHash(round.baseHash());

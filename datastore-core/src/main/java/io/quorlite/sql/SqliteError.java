@@ -61,6 +61,15 @@ record SqliteError(int code, String message) {
         return (code & 0xff) == SQLiteErrorCode.SQLITE_FULL.code;
     }
 
+    /** Returns whether SQLite reported an I/O error or a corrupt file. */
+    boolean isStorageFailure() {
+        return switch (SQLiteErrorCode.getErrorCode(code & 0xff)) {
+            case SQLITE_IOERR, SQLITE_NOTADB -> true;
+            case SQLITE_CORRUPT -> code != CORRUPT_VIRTUAL_TABLE;
+            default -> false;
+        };
+    }
+
     boolean isInterrupt() {
         return (code & 0xff) == SQLiteErrorCode.SQLITE_INTERRUPT.code;
     }

@@ -95,7 +95,13 @@ final class StatementClassifier {
             }
             String verb = words.get(0).toUpperCase(Locale.ROOT);
             StatementTraits traits = classified(sql, verb, Program.of(connection, sql));
-            return traits.role() == Role.QUERY ? withoutOwnNames(sql, traits) : traits;
+            if (traits.changesSchema()) {
+ ShadowTables.refuseChange(connection, sql);
+ }
+ if (traits.writesVirtualTable()) {
+ ShadowTables.refuseAttachments(connection);
+ }
+ return traits.role() == Role.QUERY ? withoutOwnNames(sql, traits) : traits;
         } catch (SQLException e) {
             throw SqliteError.of(e).failure();
         }
@@ -126,7 +132,7 @@ final class StatementClassifier {
                 StatementTraits.of(Role.QUERY, pragma.argument() == null ? OwnNames.hidden(sql, pragma.name()) : sql);
             case WRITE ->
                 new StatementTraits(
-                        Role.WRITE, sql, false, 0, false, Rowid.STAYS, false, false, pragma.defersConstraints());
+                        Role.WRITE, sql, false, 0, false, Rowid.STAYS, false, false, pragma.defersConstraints(), false);
             case NOTHING -> StatementTraits.of(Role.NOTHING, sql);
             case SETTING -> {
                 String question = "PRAGMA " + pragma.name();
@@ -167,7 +173,9 @@ final class StatementClassifier {
         if (program.writesTemp() && !verb.equals("ALTER")) { // which looks everywhere for what it renames
             throw SqlFailure.refused("temporary tables live on one connection; use a table, or WITH");
         }
-        if (program.savepoint() != null) {
+        String savepoint = program.savepoint();
+ if (savepoint != null) {
+ OwnNames.refuseName(savepoint);
             return StatementTraits.of(Role.SAVEPOINT, sql);
         }
         if (program.writes()) {
@@ -183,7 +191,7 @@ final class StatementClassifier {
                 program.maySetRowid() ? Rowid.DEPENDS : program.setsRowid() ? Rowid.SET : Rowid.STAYS,
                 program.mayFail(),
                 program.changesSchema(),
-                program.changesSchema() && sql.toUpperCase(Locale.ROOT).contains("DEFERRED"));
+                program.changesSchema() && sql.toUpperCase(Locale.ROOT).contains("DEFERRED"), program.writesVirtualTable());
     }
 
     private static void refuse(Program program) throws SqlFailure {

@@ -11,6 +11,7 @@ package io.quorlite.sql;
  * @param mayFailHalfway whether a constraint may leave rows behind: {@code OR FAIL} and its like
  * @param changesSchema whether statements may mean something else afterwards, or run in another way
  * @param defersConstraints whether from it on constraints may be checked by the commit alone
+ * @param writesVirtualTable whether the statement or one of its triggers writes to a virtual table
  */
 record StatementTraits(
         Role role,
@@ -21,7 +22,7 @@ record StatementTraits(
         Rowid rowid,
         boolean mayFailHalfway,
         boolean changesSchema,
-        boolean defersConstraints) {
+        boolean defersConstraints, boolean writesVirtualTable) {
     /** What becomes of it. */
     enum Role {
         QUERY,
@@ -46,13 +47,13 @@ record StatementTraits(
     }
 
     static StatementTraits of(Role role, String sql) {
-        return new StatementTraits(role, sql, false, 0, false, Rowid.STAYS, false, false, false);
+        return new StatementTraits(role, sql, false, 0, false, Rowid.STAYS, false, false, false, false);
     }
 
     /** The same about another text. */
     StatementTraits as(String text) {
         return new StatementTraits(
-                role, text, counts, timeless, asksSession, rowid, mayFailHalfway, changesSchema, defersConstraints);
+                role, text, counts, timeless, asksSession, rowid, mayFailHalfway, changesSchema, defersConstraints, writesVirtualTable);
     }
 
     /** Whether SQLite does it, or a part of it, already when it prepares it: then it must not be prepared for a look at it. */

@@ -333,6 +333,19 @@ final class WriterTurns {
         }
     }
 
+    /** Replaces {@link #leave} if the state of the open commit group is unknown: rolls the group back, and fails all its transactions. */
+    void abort(Turn turn, SqlFailure reason) {
+        locked(() -> {
+            turn.leaveRound();
+            turn.lost = reason;
+            loseHolder(reason);
+            finished.settle(reason);
+            use.undo(replica::undo);
+            passOn();
+            send();
+        });
+    }
+
     /** A transaction goes on after most failures, but not after all. */
     private void fail(Turn turn, SqlFailure failure) {
         boolean isOver = turn.transaction != null && turn.transaction.isOver();
@@ -528,7 +541,7 @@ final class WriterTurns {
         lock.lock();
         try {
             SqliteError refused = replica.refused();
-            SqlFailure failure = refused == null ? null : refused.failure();
+            SqlFailure failure = refused == null ? null : commitFailure(round, refused);
             finished.settle(met == Met.OWN ? failure : SqlFailure.notLeading());
             sealed = null;
             others = met == Met.OTHER ? round.sequence() : others;
@@ -539,6 +552,12 @@ final class WriterTurns {
             lock.unlock();
         }
         return met;
+    }
+
+    /** Returns the error for the clients of a group that could not commit. In a group of several, the transaction at fault is unknown. */
+    private static SqlFailure commitFailure(SqlRound round, SqliteError error) {
+        return round.transactions().size() == 1 ? error.failure()
+                : SqlFailure.conflict("the transaction's commit group could not commit (" + error.message() + "); retry it");
     }
 
     /** Whoever has the turn, or would have it next, does not any more. */

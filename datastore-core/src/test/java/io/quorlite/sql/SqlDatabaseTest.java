@@ -1,4 +1,5 @@
 package io.quorlite.sql;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -277,6 +278,39 @@ class SqlDatabaseTest {
             assertThat(follower.position().sequence()).isEqualTo(1);
             assertThat(follower.persist()).as("up to where the log may be cut").isEqualTo(1);
             assertThat(follower.hasMoreRoom()).isFalse();
+        }
+    }
+
+    @Test
+    void unexpectedErrorSuspendsOnlyTheDatabaseAndRetainsTheLog() throws Exception {
+        run("INSERT INTO t(b) VALUES ('a')");
+        AtomicBoolean failing = new AtomicBoolean();
+        LogRoom room = new LogRoom() {
+            @Override
+            public long freeBytes() {
+                if (failing.get()) {
+                    throw new IllegalStateException("made by a test");
+                }
+                return Long.MAX_VALUE;
+            }
+
+            @Override
+            public boolean isSpent() { return false; }
+        };
+        try (SqlDatabase follower = open("follower.db", (round, term, lost) -> lost.run(), TimeUnit.SECONDS.toNanos(30), room)) {
+            apply(follower, 1);
+            follower.awaitApplied(1);
+            failing.set(true);
+            apply(follower, 2);
+            while (!follower.lacksRoom() && fatal.get() == null) {
+                Thread.sleep(1);
+            }
+
+            assertThat(fatal.get()).isNull();
+            assertThat(follower.needsCopy()).isFalse();
+            assertThat(follower.keepsUndone()).isTrue();
+            assertThat(follower.persist()).as("the index up to which the log may be compacted").isEqualTo(1);
+            assertThatThrownBy(() -> follower.awaitApplied(1)).hasMessageContaining("made by a test");
         }
     }
 

@@ -106,6 +106,27 @@ class SqlReplicaTest {
         assertThat(Tables.rows(leader.writer(), "SELECT * FROM c")).containsExactly("77");
     }
 
+    /** Version 0.2 proposed such groups, as it let clients drop shadow tables and did not flush virtual tables before the commit. */
+    @Test
+    void skipsCommittedGroupWhoseVirtualTableCannotWrite() throws Exception {
+        commit("CREATE VIRTUAL TABLE ft USING fts4(x)");
+        OwnRound drop = leader.begin(NOW);
+ drop.begin(++seed, NOTHING).execute(StatementTraits.of(StatementTraits.Role.WRITE, "DROP TABLE ft_segments"), List.of(), NOW, 0);
+ drop.finish();
+ settle(leader.seal());
+        SqlRound poisoned = make("INSERT INTO t(b) VALUES ('lost')", "INSERT INTO ft VALUES ('a b')");
+
+        leader.meet(poisoned, 4, 1);
+        follower.meet(poisoned, 4, 1);
+
+        assertThat(follower.refused()).isNotNull().isEqualTo(leader.refused());
+        assertThat(follower.position()).isEqualTo(leader.position());
+        SqlRound next = make("INSERT INTO t(b) VALUES ('second')");
+        leader.meet(next, 5, 1);
+        assertThat(follower.meet(next, 5, 1)).isEqualTo(Met.OTHER);
+        assertThat(Tables.rows(follower.writer(), "SELECT b FROM t ORDER BY a")).containsExactly("first", "second");
+    }
+
     @Test
     void oneTransactionsRollbackLeavesTheOthers() throws Exception {
         OwnRound round = leader.begin(NOW);

@@ -82,7 +82,7 @@ class WriterTurnsTest extends LeaderInTest {
     /** They were told that nothing was kept, so nothing may come of it later. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void whereTheWriterFailsNothingLeavesAnyMore(boolean ends) throws Exception {
+    void neverProposesCommitGroupAfterWriterError(boolean ends) throws Exception {
         Future<?> held = clients.submit(() -> single("INSERT INTO t(b) VALUES ('held')"));
         Proposed before = log.take();
         Future<?> first = clients.submit(() -> single("INSERT INTO t(b) VALUES ('first')"));
@@ -99,11 +99,16 @@ class WriterTurnsTest extends LeaderInTest {
         try (Statement statement = replica.database().writer().createStatement()) {
             statement.execute("ROLLBACK"); // as if the disk had failed: nobody can undo or keep a part of it now
         }
-        if (ends) {
-            assertThatThrownBy(() -> transactions.commit(last)).isInstanceOf(SqlFailure.class);
-        } else {
-            limitGroupWait();
-        }
+        if (ends) { // the group is discarded, and the next transaction starts a new one
+ assertThatThrownBy(() -> transactions.commit(last)).satisfies(kind(Kind.CONFLICT));
+ assertThatThrownBy(first::get).cause().satisfies(kind(Kind.CONFLICT));
+ commit(log.take());
+ waits.get();
+ assertThat(rows("SELECT b FROM t ORDER BY a")).containsExactly("held", "waits");
+ requireSameElsewhere();
+ return;
+ }
+ limitGroupWait();
         assertThatThrownBy(first::get).hasCauseInstanceOf(SqlFailure.class);
         assertThatThrownBy(waits::get).hasCauseInstanceOf(SqlFailure.class);
         turns.close();
