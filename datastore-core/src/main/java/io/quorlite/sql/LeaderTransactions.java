@@ -1,4 +1,5 @@
 package io.quorlite.sql;
+import io.quorlite.jdbc.session.LargeStack;
 
 import io.quorlite.command.SqlValue;
 import io.quorlite.jdbc.session.Description;
@@ -58,7 +59,7 @@ final class LeaderTransactions {
 
     /** Waits for the turn, which comes anyway with the first statement. */
     void begin(Turn turn) throws SqlFailure {
-        use(turn, transaction -> true);
+        use(turn, null, transaction -> true);
     }
 
     /**
@@ -69,7 +70,7 @@ final class LeaderTransactions {
     List<SqlResult> execute(Turn turn, String sql, List<List<SqlValue>> parameterSets) throws SqlFailure {
         List<SqlResult> results = new ArrayList<>(parameterSets.size());
         try {
-            return use(turn, transaction -> run(turn, transaction, sql, parameterSets, results));
+            return use(turn, sql, transaction -> run(turn, transaction, sql, parameterSets, results));
         } catch (SqlFailure failure) {
             if (turn.ended) {
                 awaitEnd(turn); // what a constraint found may be lost with its round
@@ -80,14 +81,14 @@ final class LeaderTransactions {
 
     /** What a statement wants and gives, by the schema as the transaction has it. */
     Description describe(Turn turn, String sql) throws SqlFailure {
-        return use(turn, transaction -> transaction.describe(sql));
+        return use(turn, sql, transaction -> transaction.describe(sql));
     }
 
     /** The same for a transaction that ends with it, and is kept if it went well. */
     List<SqlResult> executeAndCommit(Turn turn, String sql, List<List<SqlValue>> parameterSets) throws SqlFailure {
         turn.endsWithFailure = true;
         List<SqlResult> results = new ArrayList<>(parameterSets.size());
-        Ran ran = use(turn, transaction -> {
+        Ran ran = use(turn, sql, transaction -> {
             Ran done;
             try {
                 done = new Ran(run(turn, transaction, sql, parameterSets, results), null);
@@ -187,9 +188,7 @@ final class LeaderTransactions {
     void end(Turn turn, boolean keep) throws SqlFailure {
         turn.endsWithFailure = true; // whatever it is, the client does not come again
         turn.ending = true;
-        try {
-            use(turn, transaction -> {
-                end(turn, transaction, keep);
+        try { use(turn, null, transaction -> { end(turn, transaction, keep);
                 return keep;
             });
         } catch (SqlFailure failure) {
@@ -279,8 +278,11 @@ final class LeaderTransactions {
         T run(OwnTransaction transaction) throws SqlFailure, SQLException;
     }
 
-    /** Waits for the turn, repeats what was undone meanwhile, and goes on with the transaction. */
-    private <T> T use(Turn turn, Use<T> use) throws SqlFailure {
+    /** Waits for the turn, repeats what was undone meanwhile, and goes on with the transaction.
+ *
+ * @param sql the client's statement that {@code use} prepares or runs; null if there is none
+ */
+ private <T> T use(Turn turn, @Nullable String sql, Use<T> use) throws SqlFailure {
         turn.called();
         while (true) {
             turns.enter(turn);
@@ -288,7 +290,7 @@ final class LeaderTransactions {
             T result = null;
             SqlFailure failure = null;
             try {
-                result = use.run(turn.transaction == null ? begun(turn) : turn.transaction);
+                result = fitsThisStack(turn, sql) ? runHere(turn, use) : runOnLargeStack(turn, use);
             } catch (SqlFailure e) {
                 failure = e;
             } catch (SQLException e) {
@@ -306,6 +308,33 @@ final class LeaderTransactions {
                 turn.failed(told);
                 throw told;
             }
+        }
+    }
+
+    private boolean fitsThisStack(Turn turn, @Nullable String sql) throws SQLException {
+        if (LargeStack.isCurrent()) {
+            return true;
+        }
+        StackGuard stack = replica.writer().stack();
+        if (!stack.isCurrent() && replica.own() == null) {
+            stack.refresh();
+        }
+        OwnTransaction open = turn.transaction;
+        return stack.isCurrent() && (sql == null || stack.isShallow(sql))
+                && (open == null ? turn.transcript.allMatch(stack::isShallow) : !open.hasWrittenVirtualTable());
+    }
+
+    private <T> T runHere(Turn turn, Use<T> use) throws SqlFailure, SQLException {
+        return use.run(turn.transaction == null ? begun(turn) : turn.transaction);
+    }
+
+    private <T> T runOnLargeStack(Turn turn, Use<T> use) throws SqlFailure, SQLException {
+        try {
+            return LargeStack.call(() -> runHere(turn, use));
+        } catch (SqlFailure | SQLException | RuntimeException e) {
+            throw e;
+        } catch (Exception e) {
+            throw new IllegalStateException("an undeclared exception", e); // a task can declare only one type
         }
     }
 

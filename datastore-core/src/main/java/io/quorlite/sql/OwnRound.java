@@ -1,4 +1,5 @@
 package io.quorlite.sql;
+import io.quorlite.jdbc.session.LargeStack;
 
 import io.quorlite.command.SqlRound;
 import io.quorlite.command.SqlStatement.Memory;
@@ -157,7 +158,12 @@ final class OwnRound {
         if (writer.isUnwanted()) {
             return; // all of it is undone next
         }
-        try {
+        writer.stack().invalidate(); // the statement that failed may have unloaded the schema
+ LargeStack.run(this::replay);
+ }
+
+ private void replay() {
+ try {
             writer.rollback();
             writer.begin(withoutKeys);
             requireSame(TransactionRun.all(writer, base.hash(), timeMillis, finished), hash);

@@ -73,7 +73,10 @@ final class OwnTransaction implements Transcript.Answering {
         return changedSchema;
     }
 
-    SqlTransaction kept() {
+    /** Returns whether a virtual table may have buffered rows, which any later statement can make it write. */
+ boolean hasWrittenVirtualTable() { return wroteVirtualTable; }
+
+ SqlTransaction kept() {
         return new SqlTransaction(seed, kept);
     }
 

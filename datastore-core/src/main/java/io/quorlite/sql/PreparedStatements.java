@@ -142,6 +142,8 @@ final class PreparedStatements {
             return columns;
         }
 
+ String sql() { return prepared.sql; }
+
         /** Null behind the last. */
         @Nullable Object @Nullable [] next() throws SQLException {
             return rows.next() ? reader.row() : null;

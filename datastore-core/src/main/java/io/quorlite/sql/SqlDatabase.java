@@ -1,4 +1,5 @@
 package io.quorlite.sql;
+import io.quorlite.jdbc.session.LargeStack;
 
 import io.quorlite.command.SqlRound;
 import io.quorlite.jdbc.session.Condition;
@@ -133,7 +134,7 @@ public final class SqlDatabase implements AutoCloseable {
         }
         RoundPosition found;
         try {
-            found = StoppedDatabase.ask(file, connection -> new RoundTable(connection).read());
+            found = LargeStack.call(() -> StoppedDatabase.ask(file, connection -> new RoundTable(connection).read()));
         } catch (IOException | StorageException e) {
             found = null; // opening it tells more, and may mend it
         }
@@ -163,7 +164,7 @@ public final class SqlDatabase implements AutoCloseable {
         }
         OpenDatabase opened;
         try {
-            opened = OpenDatabase.open(file, id, surroundings, quota, bytes -> committedBytes = bytes, soundness);
+            opened = LargeStack.call(() -> OpenDatabase.open(file, id, surroundings, quota, bytes -> committedBytes = bytes, soundness));
         } catch (IOException e) {
             throw new StorageException("opening " + file, e);
         }
@@ -478,7 +479,7 @@ public final class SqlDatabase implements AutoCloseable {
     public void copyTo(Path target) throws IOException {
         OpenDatabase copied = take();
         try {
-            copied.replica().database().copyTo(target);
+            LargeStack.run(() -> copied.replica().database().copyTo(target));
         } finally {
             giveBack();
         }
@@ -489,7 +490,7 @@ public final class SqlDatabase implements AutoCloseable {
         copyTo(target);
         boolean done = false;
         try {
-            PlainFile.makeOf(target);
+            LargeStack.run(() -> PlainFile.makeOf(target));
             done = true;
         } finally {
             if (!done) {
@@ -523,7 +524,7 @@ public final class SqlDatabase implements AutoCloseable {
     void abandon() {
         OpenDatabase ended = end();
         if (ended != null) {
-            ended.replica().abandon();
+            LargeStack.run(ended.replica()::abandon);
         }
         undone.close();
     }
@@ -539,7 +540,7 @@ public final class SqlDatabase implements AutoCloseable {
     void makeRoom() {
         OpenDatabase ended = end();
         if (ended != null) {
-            ended.replica().close();
+            LargeStack.run(ended.replica()::close);
         }
     }
 

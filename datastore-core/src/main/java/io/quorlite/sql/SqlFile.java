@@ -1,4 +1,5 @@
 package io.quorlite.sql;
+import io.quorlite.jdbc.session.LargeStack;
 
 import io.quorlite.sqlite.DatabaseCopies;
 import io.quorlite.sqlite.Pace;
@@ -30,6 +31,10 @@ public final class SqlFile {
      * @throws io.quorlite.sqlite.CorruptDatabaseException if it is not sound, or no database of a member's
      */
     public static long verify(Path file, Pace pace) throws IOException {
+ return LargeStack.call(() -> verifyHere(file, pace));
+ }
+
+ private static long verifyHere(Path file, Pace pace) {
         Circumstances circumstances = new Circumstances();
         circumstances.ofQuery(0, SeededNumbers.ofQuery(0, 0));
         try (Connection connection = DatabaseCopies.open(file, pace);
@@ -53,6 +58,10 @@ public final class SqlFile {
      * @return how many rounds it has had
      */
     public static long detach(Path copy) throws IOException {
+ return LargeStack.call(() -> detachHere(copy));
+ }
+
+ private static long detachHere(Path copy) throws IOException {
         long rounds;
         try (Connection connection = DatabaseCopies.openForChange(copy)) {
             RoundTable table = new RoundTable(connection);

@@ -1,4 +1,6 @@
 package io.quorlite.sql;
+import java.util.Objects;
+import org.sqlite.core.Codes;
 
 import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +48,12 @@ final class SqlFunction extends Function {
         }
     }
 
-    /** As SQLite makes an integer of it. */
+    /** Returns the argument as SQLite converts it to text; null for NULL. */
+ @Nullable String text(int argument) throws SQLException {
+ return value_type(argument) == Codes.SQLITE_NULL ? null : Objects.requireNonNullElse(value_text(argument), "");
+ }
+
+ /** As SQLite makes an integer of it. */
     long number(int argument) throws SQLException {
         return value_long(argument);
     }

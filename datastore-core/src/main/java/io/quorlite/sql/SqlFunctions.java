@@ -1,4 +1,6 @@
 package io.quorlite.sql;
+import java.util.List;
+import io.quorlite.command.SqlStatement;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -19,6 +21,12 @@ final class SqlFunctions implements AutoCloseable {
     private static final int ANY_NUMBER = -1;
     private static final int PLAIN = 0;
 
+ /**
+ * The driver adds this flag to {@code SQLITE_UTF16}, which makes {@code SQLITE_ANY}. SQLite would otherwise prefer the driver's own UTF-8 function
+ * of the same name.
+ */
+ private static final int ALL_ENCODINGS = 1;
+
     private final Circumstances circumstances;
     private final PlainSqlite sqlite;
 
@@ -33,6 +41,7 @@ final class SqlFunctions implements AutoCloseable {
         functions.addChance(connection);
         functions.addTime(connection);
         functions.addMath(connection);
+ functions.addExtensions(connection);
         return functions;
     }
 
@@ -58,6 +67,41 @@ final class SqlFunctions implements AutoCloseable {
         add(connection, "current_date", 0, PLAIN, call -> times.current(TimeFunction.DATE));
         add(connection, "current_time", 0, PLAIN, call -> times.current(TimeFunction.TIME));
         add(connection, "current_timestamp", 0, PLAIN, call -> times.current(TimeFunction.DATETIME));
+    }
+
+    /** Replaces the JDBC driver's extension functions that can crash the process. */
+    private void addExtensions(Connection connection) throws SQLException {
+        for (OrderStatistic.Kind kind : OrderStatistic.Kind.values()) {
+            Function.create(connection, kind.name().toLowerCase(Locale.ROOT), new OrderStatistic(kind, sqlite), 1, ALL_ENCODINGS);
+        }
+        for (String name : List.of("replicate", "padl", "padr", "padc")) {
+            add(connection, name, 2, ALL_ENCODINGS, call -> lengthened(name, call));
+        }
+    }
+
+    /** Checks the length first: the native functions allocate any size, and write past the end of their buffer above 4 GiB. */
+    private @Nullable Object lengthened(String name, SqlFunction call) throws SQLException, SqlFailure {
+        String text = call.text(0);
+        if (text == null) {
+            return null;
+        }
+        long count = call.number(1);
+        if (count < 0) {
+            throw SqlFailure.refused("domain error");
+        }
+        int end = text.indexOf(0);
+        String value = end < 0 ? text : text.substring(0, end);
+        boolean repeats = name.equals("replicate");
+        long bytes = SqlStatement.textBytes(value);
+        long added = repeats ? 0 : Math.max(0, count - value.codePointCount(0, value.length()));
+        if (repeats ? bytes > 0 && count > SqlWriter.VALUE_BYTES_MAX / bytes : added > SqlWriter.VALUE_BYTES_MAX - bytes) {
+            throw new SqlFailure(SqlFailure.Kind.TOO_LARGE, SqliteError.TOO_BIG);
+        }
+        if (repeats) {
+            return value.isEmpty() ? "" : value.repeat((int) (end < 0 ? count : Math.min(count, 1))); // a C string ends at its first NUL
+        }
+        int left = (int) (name.equals("padl") ? added : name.equals("padc") ? added / 2 : 0);
+        return " ".repeat(left) + value + " ".repeat((int) added - left);
     }
 
     private void addMath(Connection connection) throws SQLException {

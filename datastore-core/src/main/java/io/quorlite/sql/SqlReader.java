@@ -1,4 +1,5 @@
 package io.quorlite.sql;
+import io.quorlite.jdbc.session.LargeStack;
 
 import io.quorlite.command.SqlStatement.Memory;
 import io.quorlite.command.SqlValue;
@@ -26,6 +27,7 @@ final class SqlReader implements Transcript.Answering, AutoCloseable {
     private final StatementClassifier classifier;
     private final PreparedStatements statements;
     private final RoundTable position;
+ private final StackGuard stack;
     private final PreparedStatement begin;
     private final PreparedStatement rollback;
     private boolean begun;
@@ -56,6 +58,7 @@ final class SqlReader implements Transcript.Answering, AutoCloseable {
         classifier = new StatementClassifier(connection);
         statements = new PreparedStatements(connection);
         position = new RoundTable(connection);
+ stack = new StackGuard(connection);
         begin = connection.prepareStatement("BEGIN");
         rollback = connection.prepareStatement("ROLLBACK");
     }
@@ -63,7 +66,11 @@ final class SqlReader implements Transcript.Answering, AutoCloseable {
     /** What it says of queries stays true; whatever else it says here depends on a schema that may change. */
     @Override
     public StatementTraits traits(String sql) throws SqlFailure {
-        return classifier.traits(sql);
+        return classifier.isKnown(sql) ? classifier.traits(sql) : onSafeStack(sql, () -> classifier.traits(sql)); }
+
+    /** Runs a task that prepares or runs {@code sql} on a stack that is large enough for it. */
+    <T extends @Nullable Object> T onSafeStack(String sql, LargeStack.Task<T, SqlFailure> task) throws SqlFailure {
+        return LargeStack.isCurrent() || stack.isShallow(sql) ? task.run() : LargeStack.call(task);
     }
 
     /**
@@ -82,15 +89,18 @@ final class SqlReader implements Transcript.Answering, AutoCloseable {
      * costs SQLite several times what it takes to find a row.
      */
     void see(Changes changes) throws SqlFailure {
-        if (state != Changes.UNKNOWN && state == changes.state()) {
-            return;
-        }
+        if (state != Changes.UNKNOWN && state == changes.state() && (stack.isCurrent() || LargeStack.isCurrent())) { return; }
         end();
         long stateBefore = changes.state();
         long schemaBefore = changes.schema();
         try {
             step(begin);
             begun = true;
+ if (LargeStack.isCurrent()) {
+ stack.invalidate();
+ } else {
+ stack.refresh();
+ }
             sequence = position.read().sequence(); // SQLite fixes the state when it is first asked for something
         } catch (SQLException e) {
             throw SqliteError.of(e).failure();
@@ -139,7 +149,7 @@ final class SqlReader implements Transcript.Answering, AutoCloseable {
     }
 
     Description describe(String sql) throws SqlFailure {
-        return statements.describe(traits(sql));
+        return onSafeStack(sql, () -> statements.describe(traits(sql)));
     }
 
     /**
@@ -149,8 +159,11 @@ final class SqlReader implements Transcript.Answering, AutoCloseable {
      * @return null where it gives no rows
      */
     @Nullable SqlRows query(StatementTraits traits, List<SqlValue> parameters, long nowMillis, int ordinal) throws SqlFailure {
-        statements.requireParameters(traits, parameters);
-        SeededNumbers numbers = SeededNumbers.ofQuery(seed, ordinal);
+ return onSafeStack(traits.sql(), () -> beginQuery(traits, parameters, nowMillis, ordinal));
+ }
+
+ private @Nullable SqlRows beginQuery(StatementTraits traits, List<SqlValue> parameters, long nowMillis, int ordinal) throws SqlFailure {
+ statements.requireParameters(traits, parameters); SeededNumbers numbers = SeededNumbers.ofQuery(seed, ordinal);
         Optional<PreparedStatements.Open> query =
                 run(nowMillis, numbers, () -> Optional.ofNullable(statements.open(traits.sql(), parameters)));
         if (query.isEmpty()) {
@@ -186,10 +199,12 @@ final class SqlReader implements Transcript.Answering, AutoCloseable {
      * @param ordinal of the question in its transaction
      */
     @Override
-    public SqlResult execute(StatementTraits traits, List<SqlValue> parameters, long nowMillis, int ordinal)
-            throws SqlFailure {
-        statements.requireParameters(traits, parameters);
-        if (traits.role() == StatementTraits.Role.SAVEPOINT) {
+    public SqlResult execute(StatementTraits traits, List<SqlValue> parameters, long nowMillis, int ordinal) throws SqlFailure {
+ return onSafeStack(traits.sql(), () -> readWhole(traits, parameters, nowMillis, ordinal));
+ }
+
+ private SqlResult readWhole(StatementTraits traits, List<SqlValue> parameters, long nowMillis, int ordinal) throws SqlFailure {
+ statements.requireParameters(traits, parameters); if (traits.role() == StatementTraits.Role.SAVEPOINT) {
             state = Changes.UNKNOWN; // it is this client's alone
         }
         Answers.Kept answers = new Answers.Kept();

@@ -1,4 +1,5 @@
 package io.quorlite.sql;
+import io.quorlite.jdbc.session.LargeStack;
 
 import io.quorlite.sqlite.ReadConnection;
 import io.quorlite.sqlite.SqliteDatabase;
@@ -100,7 +101,7 @@ final class SqlReaders implements AutoCloseable {
     private ReadConnection<SqlReader> opened() {
         ReadConnection<SqlReader> opened = null;
         try {
-            opened = database.openReader();
+            opened = LargeStack.call(database::openReader); // parses the schema
         } finally {
             if (opened == null) {
                 free.release();
@@ -163,6 +164,10 @@ final class SqlReaders implements AutoCloseable {
     }
 
     private static void close(ReadConnection<SqlReader> connection) {
+ LargeStack.run(() -> closeHere(connection));
+ }
+
+ private static void closeHere(ReadConnection<SqlReader> connection) {
         try {
             connection.reader().close();
         } catch (SQLException e) {

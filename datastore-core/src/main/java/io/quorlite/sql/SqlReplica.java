@@ -1,4 +1,5 @@
 package io.quorlite.sql;
+import io.quorlite.jdbc.session.LargeStack;
 
 import io.quorlite.command.SqlRound;
 import io.quorlite.command.SqlTransaction;
@@ -147,6 +148,10 @@ final class SqlReplica implements AutoCloseable {
      * @throws DivergedException if it did something else here than on its leader; nothing is kept of it
      */
     Met meet(SqlRound round, long index, long term) throws DivergedException {
+ return LargeStack.call(() -> apply(round, index, term));
+ }
+
+ private Met apply(SqlRound round, long index, long term) throws DivergedException {
         refused = null;
         if (!follows(round)) {
             return Met.STALE;
@@ -265,7 +270,7 @@ final class SqlReplica implements AutoCloseable {
 
     /** Makes durable what is committed. Any thread. */
     void persist() throws IOException {
-        checkpointer.persist();
+        LargeStack.run(checkpointer::persist);
     }
 
     /** Records only the error of a commit that fails on every member, because of a deferred constraint or a virtual table that cannot write. */

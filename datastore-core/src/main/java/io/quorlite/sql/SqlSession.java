@@ -275,7 +275,7 @@ final class SqlSession implements AutoCloseable {
     List<@Nullable Object[]> read(UnreadRows rows, int rowsMax, long bytesMax) throws SqlFailure {
         SqlReader before = ask(rows.reader());
         try {
-            return rows.read(rowsMax, bytesMax);
+            return rows.reader().onSafeStack(rows.sql(), () -> rows.read(rowsMax, bytesMax));
         } finally {
             ask(before);
         }

@@ -49,6 +49,7 @@ final class SqlWriter implements AutoCloseable {
     private final StatementClassifier classifier;
     private final PreparedStatements statements;
     private final RoundTable position;
+ private final StackGuard stack;
     private final PreparedStatement lastRowid;
     private final PreparedStatement pages;
     private final long pageBytes;
@@ -77,6 +78,7 @@ final class SqlWriter implements AutoCloseable {
         classifier = new StatementClassifier(connection);
         statements = new PreparedStatements(connection);
         position = new RoundTable(connection);
+ stack = new StackGuard(connection);
         lastRowid = connection.prepareStatement("SELECT last_insert_rowid()");
         pages = connection.prepareStatement("PRAGMA page_count");
         pageBytes = SqliteDatabase.number(connection, "PRAGMA page_size");
@@ -107,7 +109,9 @@ final class SqlWriter implements AutoCloseable {
         return classifier.traits(sql);
     }
 
-    Circumstances circumstances() {
+    StackGuard stack() { return stack; }
+
+ Circumstances circumstances() {
         return circumstances;
     }
 
@@ -182,6 +186,7 @@ final class SqlWriter implements AutoCloseable {
         schemaChanges = true;
         deferredKeys = null;
         classifier.schemaChanged();
+ stack.invalidate();
     }
 
     /** Runs one statement with one set of parameters, to its end. */

@@ -56,6 +56,9 @@ final class StatementClassifier {
         this.connection = connection;
     }
 
+    /** Returns whether {@link #traits} can answer without SQLite. */
+    boolean isKnown(String sql) { return known.containsKey(sql); }
+
     /** Statements may mean something else now. */
     void schemaChanged() {
         known.clear();
@@ -86,7 +89,8 @@ final class StatementClassifier {
             return StatementTraits.of(Role.ANALYZE_ALL, sql);
         }
         try {
-            Pragma pragma = Pragma.of(sql);
+ StackGuard.refuseTooDeep(connection, sql);
+ Pragma pragma = Pragma.of(sql);
             if (pragma != null) {
                 return classified(sql, pragma);
             }

@@ -1,4 +1,5 @@
 package io.quorlite.sql;
+import java.util.function.Predicate;
 
 import io.quorlite.command.SqlStatement;
 import io.quorlite.command.SqlStatement.Memory;
@@ -52,7 +53,12 @@ final class Transcript {
         return rowids;
     }
 
-    /** Whether all of it is remembered. */
+    /** Returns whether {@code test} holds for every SQL string that {@link #repeat} would run. */
+ boolean allMatch(Predicate<String> test) {
+ for (Asked question : asked) { if (!test.test(question.sql)) { return false; } }
+ return true; }
+
+ /** Whether all of it is remembered. */
     boolean isWhole() {
         return bytes <= BYTES_MAX;
     }

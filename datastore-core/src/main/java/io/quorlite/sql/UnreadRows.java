@@ -35,7 +35,9 @@ final class UnreadRows {
         return reader;
     }
 
-    List<Column> columns() {
+    String sql() { return query.sql(); }
+
+ List<Column> columns() {
         return query.columns();
     }
 

@@ -1,4 +1,5 @@
 package io.quorlite.sql;
+import io.quorlite.jdbc.session.LargeStack;
 
 import io.quorlite.sqlite.StorageException;
 import java.sql.SQLException;
@@ -63,7 +64,7 @@ final class WriterUse {
         begin(null);
         lock.unlock();
         try {
-            undoing.run();
+            if (writer.stack().isCurrent()) { undoing.run(); } else { LargeStack.run(undoing::run); }
         } catch (SQLException e) {
             failures.accept(StorageException.of("undoing a transaction", e));
         } catch (RuntimeException | Error e) {

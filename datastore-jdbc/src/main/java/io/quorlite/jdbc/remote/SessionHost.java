@@ -1,4 +1,5 @@
 package io.quorlite.jdbc.remote;
+import io.quorlite.jdbc.session.LargeStack;
 
 import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.SessionException;
@@ -51,18 +52,14 @@ public final class SessionHost implements AutoCloseable {
         this.databases = databases;
         this.limits = limits;
         this.nanoClock = nanoClock;
-        AtomicInteger count = new AtomicInteger();
+        
         this.threads = new ThreadPoolExecutor(
                 0,
                 THREADS_A_SESSION * limits.sessionsMax() + THREADS_RETURNING,
                 THREAD_IDLE_SECONDS,
                 TimeUnit.SECONDS,
                 new SynchronousQueue<>(),
-                task -> {
-                    Thread thread = new Thread(task, "sql-session-" + count.incrementAndGet());
-                    thread.setDaemon(true);
-                    return thread;
-                });
+                LargeStack.threads("sql-session"));
     }
 
     /** Somebody whose sessions end together. */

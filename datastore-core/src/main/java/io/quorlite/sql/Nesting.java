@@ -1,0 +1,165 @@
+package io.quorlite.sql;
+
+import io.quorlite.jdbc.session.SqlTokens;
+import java.util.ArrayDeque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+
+/**
+ * An estimate of how deeply SQLite recurses for an SQL string, made from its tokens. A level takes about 800 bytes of native stack.
+ *
+ * @param levels at least the depth of its expressions and subqueries, with common table expressions and generated columns substituted
+ * @param dependsOnData whether it uses something that recurses over values, such as a pattern or a JSON document
+ * @param writes whether it has a word that starts a change of rows
+ * @param names its words, names and strings, in lower case
+ */
+record Nesting(int levels, boolean dependsOnData, boolean writes, Set<String> names) {
+    /** SQLite's own limit for one expression. */
+    private static final int EXPRESSION_LEVELS_MAX = 1_000;
+
+    private static final int SELECT_LEVELS = 3;
+
+    /** The planner recurses over the columns of an index, of which there are at most 2,000. */
+    private static final int COMMAS_PER_LEVEL = 8;
+
+    private static final int COMMAS_MAX = 2_000;
+
+    private static final Set<String> OPERATORS = Set.of("and", "or", "not", "is", "in", "between", "collate", "case", "isnull", "notnull", "like", "glob", "match", "regexp", "join");
+    private static final Set<String> COMPOUND = Set.of("union", "except", "intersect");
+    private static final Set<String> RECURSIVE = Set.of("like", "glob", "match", "regexp", "median");
+    private static final List<String> RECURSIVE_PREFIXES = List.of("json", "percentile", "pragma_", "rtree", "fts");
+    private static final Set<String> WRITING = Set.of("insert", "replace", "update", "delete");
+
+    static Nesting of(String sql) {
+        return new Scanner(sql).scan();
+    }
+
+    /** A comma-separated list: the statement, or a part of it in parentheses. */
+    private static final class Group {
+        /** Whether it follows {@code AS}, so that SQLite may substitute it into another expression. */
+        final boolean substituted;
+
+        int operators; // of the current item
+        int inner; // levels of the deepest group in the current item
+        int deepest; // of the earlier items
+        int shared; // levels that count for every item
+
+        Group(boolean substituted) { this.substituted = substituted; }
+
+        void endItem() {
+            deepest = Math.max(deepest, Math.min(operators, EXPRESSION_LEVELS_MAX) + inner);
+            operators = 0;
+            inner = 0;
+        }
+
+        int levels() {
+            endItem();
+            return deepest + shared;
+        }
+    }
+
+    private static final class Scanner {
+        /** Longer tokens are not copied. */
+        private static final int NAME_LENGTH_MAX = 256;
+
+        /** SQLite's parser rejects a statement before it has so many open parentheses. */
+        private static final int GROUPS_MAX = 100_000;
+
+        private static final int NAMES_MAX = 10_000;
+
+        private final String sql;
+        private final SqlTokens tokens;
+        private final ArrayDeque<Group> outer = new ArrayDeque<>();
+        private final Set<String> names = new HashSet<>();
+        private Group group = new Group(false);
+        private String previous = "";
+        private int commas;
+        private boolean dependsOnData;
+        private boolean writes;
+
+        Scanner(String sql) {
+            this.sql = sql;
+            this.tokens = new SqlTokens(sql);
+        }
+
+        Nesting scan() {
+            while (outer.size() < GROUPS_MAX && tokens.next()) {
+                char first = sql.charAt(tokens.start());
+                String word = "";
+                switch (first) {
+                    case '(' -> {
+                        outer.push(group);
+                        group = new Group(previous.equals("as") || previous.equals("materialized"));
+                    }
+                    case ')' -> close();
+                    case ',', ';' -> {
+                        commas++;
+                        group.endItem();
+                    }
+                    case '+', '-', '*', '/', '%', '&', '|', '~', '<', '>', '=' -> operator(first);
+                    case '.', '?', '!' -> {}
+                    default -> word = word(first);
+                }
+                previous = word;
+            }
+            while (!outer.isEmpty()) {
+                close();
+            }
+            return new Nesting(group.levels() + Math.min(commas, COMMAS_MAX) / COMMAS_PER_LEVEL, dependsOnData, writes, names);
+        }
+
+        private void operator(char symbol) {
+            char before = tokens.start() == 0 ? ' ' : sql.charAt(tokens.start() - 1);
+            dependsOnData |= before == '-' && symbol == '>';
+            boolean secondHalf = "|<>=".indexOf(before) >= 0 && "|<>=".indexOf(symbol) >= 0;
+            group.operators += secondHalf ? 0 : 1;
+        }
+
+        /** Returns the token in lower case if it is not quoted. */
+        private String word(char first) {
+            if (tokens.end() - tokens.start() > NAME_LENGTH_MAX) {
+ dependsOnData = true; // it may be a name that is missing from the set
+ return "";
+ }
+            String name = tokens.name().toLowerCase(Locale.ROOT);
+            if (names.size() >= NAMES_MAX) {
+                dependsOnData = true; // the names are incomplete
+            } else if (names.add(name)) {
+                dependsOnData |= isRecursive(name);
+            }
+            if (!Character.isLetter(first)) {
+                return "";
+            }
+            writes |= WRITING.contains(name);
+            if (COMPOUND.contains(name)) {
+                group.endItem();
+                group.shared++;
+            } else if (name.equals("select")) {
+                group.shared += group.shared == 0 ? SELECT_LEVELS : 0;
+            } else if (OPERATORS.contains(name)) {
+                group.operators++;
+            }
+            return name;
+        }
+
+        private static boolean isRecursive(String name) {
+            return RECURSIVE.contains(name) || RECURSIVE_PREFIXES.stream().anyMatch(name::startsWith);
+        }
+
+        private void close() {
+            Group closed = group;
+            if (outer.isEmpty()) {
+                return;
+            }
+            group = outer.pop();
+            int levels = closed.levels() + 1;
+            if (closed.substituted) {
+                group.shared += levels;
+            } else {
+                group.inner = Math.max(group.inner, levels);
+            }
+        }
+    }
+}

@@ -1,0 +1,118 @@
+package io.quorlite.sql;
+
+import java.sql.SQLException;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+import org.sqlite.core.Codes;
+import org.sqlite.Function;
+
+/**
+ * The aggregates {@code mode}, {@code lower_quartile} and {@code upper_quartile}, with the results of the JDBC driver's native versions. Those recurse
+ * through an unbalanced tree, one level for each row of sorted input. The driver clones this object for each group.
+ */
+final class OrderStatistic extends Function.Aggregate {
+    /** The statistic, by its SQL name. */
+    enum Kind { MODE, LOWER_QUARTILE, UPPER_QUARTILE }
+
+    private static final long[] NONE = {};
+    private static final int INITIAL_CAPACITY = 16;
+
+    private final Kind kind;
+    private final PlainSqlite sqlite;
+
+    /** Integers, or reals in an encoding that has the same order. */
+    private long[] values = NONE;
+
+    private int count;
+
+    /** The type of the first value decides, as in the native versions. */
+    private boolean real;
+
+    OrderStatistic(Kind kind, PlainSqlite sqlite) {
+        this.kind = kind;
+        this.sqlite = sqlite;
+    }
+
+    @Override
+    protected void xStep() throws SQLException {
+        int type = value_type(0);
+        if (type == Codes.SQLITE_NULL) {
+            return;
+        }
+        // A text that is a number counts as that number.
+        Object number = type == Codes.SQLITE_TEXT ? sqlite.ask("SELECT iif(radians(?1) IS NULL, NULL, ?1 + 0)", value_text(0)) : null;
+        if (count == 0) {
+            real = type != Codes.SQLITE_INTEGER && !(number instanceof Long);
+        }
+        if (count == values.length) {
+            values = Arrays.copyOf(values, Math.max(INITIAL_CAPACITY, count + count / 2));
+        }
+        if (real) {
+            values[count++] = ordered(Double.doubleToLongBits(value_double(0) + 0.0)); // adding zero turns -0.0 into 0.0
+        } else {
+            values[count++] = number instanceof Number parsed ? parsed.longValue() : value_long(0);
+        }
+    }
+
+    /** Converts between the bits of a real and a number that sorts like the real, in either direction. */
+    private static long ordered(long bits) {
+        return bits < 0 ? bits ^ Long.MAX_VALUE : bits;
+    }
+
+    private static double toReal(long value) {
+        return Double.longBitsToDouble(ordered(value));
+    }
+
+    @Override
+    protected void xFinal() throws SQLException {
+        Arrays.sort(values, 0, count);
+        Number answer = count == 0 ? null : kind == Kind.MODE ? mode() : quartile(kind == Kind.LOWER_QUARTILE ? 1 : 3);
+        values = NONE;
+        if (answer == null) {
+            result();
+        } else if (answer instanceof Long integer) {
+            result(integer.longValue());
+        } else {
+            result(answer.doubleValue());
+        }
+    }
+
+    /** Returns null if several values are the most frequent. */
+    private @Nullable Number mode() {
+        Number best = null;
+        int bestRun = 0;
+        int start = 0;
+        while (start < count) {
+            int end = start + 1;
+            while (end < count && values[end] == values[start]) {
+                end++;
+            }
+            if (end - start >= bestRun) {
+                best = end - start == bestRun ? null : number(values[start]);
+                bestRun = end - start;
+            }
+            start = end;
+        }
+        return best;
+    }
+
+    /** Returns the value at that position, or the mean of two values if the position is between them. */
+    private Number quartile(int quarters) {
+        long position = (long) count * quarters;
+        long upper = values[(int) (position / 4)];
+        long lower = position % 4 == 0 ? values[(int) (position / 4) - 1] : upper;
+        if (lower == upper) {
+            return number(upper);
+        }
+        return real ? (toReal(lower) + toReal(upper)) / 2 : (truncated(lower) + truncated(upper)) / 2.0;
+    }
+
+    private Number number(long value) {
+        if (real) {
+            return toReal(value);
+        }
+        return truncated(value); }
+
+ /** Keeps the low 32 bits, as the native versions do: entries that version 0.2 wrote must give the same results. */
+ private static long truncated(long value) { return (int) value; }
+}

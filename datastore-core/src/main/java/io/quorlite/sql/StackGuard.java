@@ -1,0 +1,157 @@
+package io.quorlite.sql;
+
+import io.quorlite.jdbc.session.LargeStack;
+import io.quorlite.jdbc.session.SqlTokens;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import org.sqlite.core.Codes;
+import org.sqlite.core.CoreStatement;
+
+/**
+ * Keeps SQLite from overflowing the native stack. A <i>shallow</i> statement fits the 80 KiB that the JVM leaves for native code on any thread, so an
+ * embedding application runs it without a thread switch. All other work runs on a {@link LargeStack}, and what would not fit there is rejected.
+ *
+ * <p>Belongs to one connection; not thread-safe.
+ */
+final class StackGuard {
+    /** In {@link Nesting#levels}, as are the next two limits. Applies to a statement, and to each table or index that it uses. */
+    static final int SHALLOW_LEVELS_MAX = 32;
+
+    static final int STATEMENT_LEVELS_MAX = 10_000;
+
+    /** For all views together, which may be nested in each other, plus the deepest other object. */
+    static final int SCHEMA_LEVELS_MAX = 40_000;
+
+    private static final int CACHED_MAX = 256;
+    private static final int CACHED_LENGTH_MAX = 16 << 10;
+    private static final Set<String> PLAIN_VERBS = Set.of("SELECT", "VALUES", "WITH", "INSERT", "REPLACE", "UPDATE", "DELETE", "SAVEPOINT", "RELEASE", "ROLLBACK");
+    private static final long UNKNOWN = Long.MIN_VALUE;
+
+    private final Connection connection;
+    private final CoreStatement readVersion;
+    private final Map<String, Boolean> shallow = new HashMap<>();
+    private final Set<String> deepToRead = new HashSet<>();
+    private final Set<String> deepToWrite = new HashSet<>();
+    private long version = UNKNOWN;
+    private boolean current;
+
+    StackGuard(Connection connection) throws SQLException {
+        this.connection = connection;
+        this.readVersion = (CoreStatement) connection.prepareStatement("PRAGMA schema_version");
+    }
+
+    /** Treats every statement as deep until the next {@link #refresh}: the schema may have changed, or SQLite may have to parse it again. */
+    void invalidate() { current = false; }
+
+    boolean isCurrent() { return current; }
+
+    /** Loads the schema if necessary. The connection must have no uncommitted schema change, because a rollback reuses its version number. */
+    void refresh() throws SQLException {
+        long found = readVersion.pointer.safeRunLong((db, pointer) -> {
+            int code = db.step(pointer); // does not parse the schema
+            long value = code == Codes.SQLITE_ROW ? db.column_long(pointer, 0) : UNKNOWN;
+            db.reset(pointer);
+            if (code != Codes.SQLITE_ROW) {
+                db.throwex(code);
+            }
+            return value;
+        });
+        if (found != version) {
+            current = false;
+            learn(LargeStack.call(() -> SchemaObject.readAll(connection)));
+            version = found;
+        } else if (!current) {
+            LargeStack.run(() -> connection.prepareStatement("SELECT 1 FROM " + RoundTable.NAME).close());
+        }
+        current = true;
+    }
+
+    private void learn(List<SchemaObject> schema) {
+        shallow.clear();
+        deepToRead.clear();
+        deepToWrite.clear();
+        for (SchemaObject object : schema) {
+            if (object.is("trigger")) {
+                deepToWrite.add(object.table());
+                continue;
+            }
+            Nesting nesting = Nesting.of(object.sql());
+            if (object.is("view") || object.is("virtual") || !isShallow(nesting)) {
+                deepToRead.add(object.table());
+            }
+        }
+        for (SchemaObject object : schema) {
+            // A change of a parent table compiles its foreign key actions like triggers, and reads the child table.
+            String sql = object.sql().toUpperCase(Locale.ROOT);
+            if (deepToRead.contains(object.table()) || sql.contains("CASCADE") || sql.contains("SET")) {
+                deepToWrite.addAll(ShadowTables.referencedTables(object.sql()));
+            }
+        }
+    }
+
+    /** Returns whether {@code sql} may be prepared and run on any thread. */
+    boolean isShallow(String sql) {
+        if (!current || sql.length() > CACHED_LENGTH_MAX) {
+            return false;
+        }
+        Boolean known = shallow.get(sql);
+        if (known == null) {
+            List<String> verb = SqlTokens.first(sql, 1);
+            Nesting nesting = Nesting.of(sql);
+            known = !verb.isEmpty() && PLAIN_VERBS.contains(verb.get(0).toUpperCase(Locale.ROOT)) && isShallow(nesting)
+                    && Collections.disjoint(deepToRead, nesting.names())
+                    && (!nesting.writes() || Collections.disjoint(deepToWrite, nesting.names()));
+            if (shallow.size() >= CACHED_MAX) {
+                shallow.clear();
+            }
+            shallow.put(sql, known);
+        }
+        return known;
+    }
+
+    private static boolean isShallow(Nesting nesting) {
+        return nesting.levels() <= SHALLOW_LEVELS_MAX && !nesting.dependsOnData();
+    }
+
+    /** Rejects a client's statement that could overflow even a large stack, by itself or as part of the schema. */
+    static void refuseTooDeep(Connection connection, String sql) throws SQLException, SqlFailure {
+        List<String> words = SqlTokens.first(sql, 2);
+        boolean growsSchema = words.size() == 2 && (words.get(0).equalsIgnoreCase("ALTER") || words.get(0).equalsIgnoreCase("CREATE") && words.get(1).equalsIgnoreCase("VIEW"));
+        if (!growsSchema && sql.length() <= STATEMENT_LEVELS_MAX) {
+            return; // a level takes at least one character
+        }
+        int levels = Nesting.of(sql).levels();
+        if (levels > STATEMENT_LEVELS_MAX) {
+            throw tooDeep("the statement", levels, STATEMENT_LEVELS_MAX, "split it into several statements");
+        }
+        int total = growsSchema ? levels + levels(SchemaObject.readAll(connection)) : 0;
+        if (total > SCHEMA_LEVELS_MAX) {
+            throw tooDeep("the schema", total, SCHEMA_LEVELS_MAX, "drop or simplify views and generated columns");
+        }
+    }
+
+    private static int levels(List<SchemaObject> schema) {
+        int views = 0;
+        int deepestOther = 0;
+        for (SchemaObject object : schema) {
+            int levels = Nesting.of(object.sql()).levels();
+            if (object.is("view")) {
+                views += levels;
+            } else {
+                deepestOther = Math.max(deepestOther, levels);
+            }
+        }
+        return views + deepestOther;
+    }
+
+    private static SqlFailure tooDeep(String what, int levels, int limit, String remedy) {
+        return new SqlFailure(SqlFailure.Kind.TOO_LARGE, what + " may nest expressions and subqueries " + levels + " levels deep, and the limit is " + limit + "; " + remedy);
+    }
+}
