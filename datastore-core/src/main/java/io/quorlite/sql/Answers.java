@@ -23,7 +23,14 @@ interface Answers {
 
     void row(@Nullable Object[] values);
 
-    /** About what a row takes in memory. */
+    /**
+ * Is called before {@code bytes} of heap are allocated for the next row.
+ *
+ * @throws SessionMemory.LimitException to end the statement
+ */
+ default void charge(long bytes) {}
+
+ /** About what a row takes in memory. */
     static long bytes(@Nullable Object[] values) {
         long bytes = 0;
         for (Object value : values) {
@@ -44,8 +51,19 @@ interface Answers {
         private final List<@Nullable Object[]> rows = new ArrayList<>();
         private @Nullable List<Column> columns;
         private long bytes;
+ private final SessionMemory.Account account;
 
-        @Override
+ Kept() { this(SessionMemory.unlimited()); }
+
+ Kept(SessionMemory.Account account) { this.account = account; }
+
+ @Override
+ public void charge(long more) {
+ if (isTooLarge()) { throw new SessionMemory.LimitException(tooLarge()); }
+ account.charge(more);
+ }
+
+ @Override
         public void columns(List<Column> described) {
             columns = described;
         }

@@ -1,4 +1,5 @@
 package io.quorlite.sql;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a running statement meets in place of the machine's clock and chance. {@link SqlFunctions} answer from it. Belongs to
@@ -9,6 +10,7 @@ final class Circumstances {
     private SeededNumbers numbers = new SeededNumbers(0);
     private boolean replicated;
     private int timeless;
+ private @Nullable StatementLimits limits;
 
     /** A statement runs that only this member knows. */
     void ofQuery(long timeMillis, SeededNumbers numbers) {
@@ -31,7 +33,14 @@ final class Circumstances {
         timeless = without;
     }
 
-    long timeMillis() {
+    void limitBy(StatementLimits connectionLimits) { limits = connectionLimits; }
+
+ /** See {@link StatementLimits#charge}. */
+ void charge(long bytes) throws SqlFailure { if (limits != null) { limits.charge(bytes); } }
+
+ void release(long bytes) { if (limits != null) { limits.release(bytes); } }
+
+ long timeMillis() {
         return timeMillis;
     }
 

@@ -325,6 +325,7 @@ final class LeaderTransactions {
     }
 
     private <T> T runHere(Turn turn, Use<T> use) throws SqlFailure, SQLException {
+ replica.writer().limits().setAccount(turn.transcript.account());
         return use.run(turn.transaction == null ? begun(turn) : turn.transaction);
     }
 

@@ -24,9 +24,10 @@ final class OpenCursors {
      * @param rows the next ones
      * @param unread those behind them; null for none
      * @param ofTransaction whether it ends with the one that is open
+ * @param bytes of all rows in the list that {@code rows} is a view of
      */
     private record Rest(
-            List<@Nullable Object[]> rows, @Nullable UnreadRows unread, boolean ofTransaction) {
+            List<@Nullable Object[]> rows, @Nullable UnreadRows unread, boolean ofTransaction, long bytes) {
         boolean isEmpty() {
             return rows.isEmpty() && unread == null;
         }
@@ -53,7 +54,7 @@ final class OpenCursors {
         if (end == rows.size() && answer.unread() == null) {
             return new Page(rows, Page.END);
         }
-        Rest rest = new Rest(rows.subList(end, rows.size()), answer.unread(), ofTransaction);
+        Rest rest = new Rest(rows.subList(end, rows.size()), answer.unread(), ofTransaction, rows.stream().mapToLong(row -> Answers.VALUE_BYTES + Answers.bytes(row)).sum());
         if (open.size() >= MAX) {
             rest.close();
             throw new SessionException(
@@ -79,13 +80,13 @@ final class OpenCursors {
         if (rest.rows.isEmpty() && rest.unread != null) {
             List<@Nullable Object[]> rows = reading.read(rest.unread, pageRows, PAGE_BYTES);
             return page(
-                    cursor, rows, new Rest(List.of(), rest.unread.isAtEnd() ? null : rest.unread, rest.ofTransaction));
+                    cursor, rows, new Rest(List.of(), rest.unread.isAtEnd() ? null : rest.unread, rest.ofTransaction, 0));
         }
         int end = pageEnd(rest.rows, pageRows);
         return page(
                 cursor,
                 rest.rows.subList(0, end),
-                new Rest(rest.rows.subList(end, rest.rows.size()), rest.unread, rest.ofTransaction));
+                new Rest(rest.rows.subList(end, rest.rows.size()), rest.unread, rest.ofTransaction, rest.bytes));
     }
 
     private Page page(long cursor, List<@Nullable Object[]> rows, Rest rest) {
@@ -105,7 +106,7 @@ final class OpenCursors {
 
     /** What is in memory stays: the transaction has ended before its client was told of any answer. */
     void outliveTransaction() {
-        open.replaceAll((cursor, rest) -> rest.unread == null ? new Rest(rest.rows, null, false) : rest);
+        open.replaceAll((cursor, rest) -> rest.unread == null ? new Rest(rest.rows, null, false, rest.bytes) : rest);
     }
 
     void endOfTransaction() {
@@ -115,6 +116,12 @@ final class OpenCursors {
     boolean isEmpty() {
         return open.isEmpty();
     }
+
+ /** Returns about how much heap the unread rows take. */
+ long bytes() {
+ long bytes = 0;
+ for (Rest rest : open.values()) { bytes += rest.bytes + (rest.unread == null ? 0 : rest.unread.heldBytes()); }
+ return bytes; }
 
     void clear() {
         open.values().forEach(Rest::close);

@@ -1,4 +1,5 @@
 package io.quorlite.sql;
+import java.util.concurrent.atomic.AtomicLong;
 
 import io.quorlite.sql.SqlDatabase.Surroundings;
 import io.quorlite.sqlite.CorruptDatabaseException;
@@ -52,7 +53,10 @@ record OpenDatabase(SqlReplica replica, SqlReaders readers, WriterTurns turns, L
         try {
             replica.writer().limitStatements(surroundings.statementNanosMax());
             replica.writer().limitFile(new FileLimit(replica.database().writer(), quota, id, surroundings.room()));
-            replica.tellLength(length);
+            // A write also needs a statement journal, and a new index a sort of its table: both must work at the quota.
+ AtomicLong committed = new AtomicLong();
+ replica.writer().limits().limitTempFiles(() -> quota.tempBytesMax(surroundings.room()) + 2 * committed.get());
+ replica.tellLength(length.andThen(committed::set));
         } catch (SQLException e) {
             replica.close();
             throw StorageException.of("preparing " + file, e);
@@ -60,7 +64,7 @@ record OpenDatabase(SqlReplica replica, SqlReaders readers, WriterTurns turns, L
         WriterTurns turns = new WriterTurns(replica, surroundings.log(), surroundings.outcomeNanosMax(), failures);
         return new OpenDatabase(
                 replica,
-                new SqlReaders(replica.database()),
+                new SqlReaders(replica.database(), () -> quota.tempBytesMax(surroundings.room())),
                 turns,
                 new LeaderTransactions(replica, turns, surroundings.millis(), surroundings.refusal(), failures));
     }

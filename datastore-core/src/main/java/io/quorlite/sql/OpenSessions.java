@@ -21,7 +21,8 @@ final class OpenSessions implements AutoCloseable {
 
     private static final long LOOK_SECONDS = 30;
 
-    private final Executor threads;
+    private volatile SessionMemory memory = SessionMemory.OF_PROCESS;
+ private final Executor threads;
     private final Consumer<Throwable> failures;
     private final Set<ClientSession> open = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean ending = new AtomicBoolean();
@@ -71,7 +72,12 @@ final class OpenSessions implements AutoCloseable {
         }
     }
 
-    boolean isEmpty() {
+    SessionMemory memory() { return memory; }
+
+ /** Replaces the limit for sessions that open later, so that a test can reach it with little data. */
+ void setMemory(SessionMemory limit) { memory = limit; }
+
+ boolean isEmpty() {
         return open.isEmpty();
     }
 

@@ -19,6 +19,7 @@ final class OrderStatistic extends Function.Aggregate {
 
     private final Kind kind;
     private final PlainSqlite sqlite;
+ private final Circumstances circumstances;
 
     /** Integers, or reals in an encoding that has the same order. */
     private long[] values = NONE;
@@ -28,7 +29,8 @@ final class OrderStatistic extends Function.Aggregate {
     /** The type of the first value decides, as in the native versions. */
     private boolean real;
 
-    OrderStatistic(Kind kind, PlainSqlite sqlite) {
+    OrderStatistic(Kind kind, PlainSqlite sqlite, Circumstances circumstances) {
+ this.circumstances = circumstances;
         this.kind = kind;
         this.sqlite = sqlite;
     }
@@ -45,7 +47,7 @@ final class OrderStatistic extends Function.Aggregate {
             real = type != Codes.SQLITE_INTEGER && !(number instanceof Long);
         }
         if (count == values.length) {
-            values = Arrays.copyOf(values, Math.max(INITIAL_CAPACITY, count + count / 2));
+            grow();
         }
         if (real) {
             values[count++] = ordered(Double.doubleToLongBits(value_double(0) + 0.0)); // adding zero turns -0.0 into 0.0
@@ -54,7 +56,14 @@ final class OrderStatistic extends Function.Aggregate {
         }
     }
 
-    /** Converts between the bits of a real and a number that sorts like the real, in either direction. */
+    private void grow() throws SQLException {
+ int capacity = Math.max(INITIAL_CAPACITY, count + count / 2);
+ try { circumstances.charge((long) capacity * Long.BYTES); } catch (SqlFailure e) { throw new SQLException(e.getMessage(), e); }
+ values = Arrays.copyOf(values, capacity);
+ circumstances.release((long) count * Long.BYTES);
+ }
+
+ /** Converts between the bits of a real and a number that sorts like the real, in either direction. */
     private static long ordered(long bits) {
         return bits < 0 ? bits ^ Long.MAX_VALUE : bits;
     }
@@ -67,7 +76,8 @@ final class OrderStatistic extends Function.Aggregate {
     protected void xFinal() throws SQLException {
         Arrays.sort(values, 0, count);
         Number answer = count == 0 ? null : kind == Kind.MODE ? mode() : quartile(kind == Kind.LOWER_QUARTILE ? 1 : 3);
-        values = NONE;
+        circumstances.release((long) values.length * Long.BYTES);
+ values = NONE;
         if (answer == null) {
             result();
         } else if (answer instanceof Long integer) {

@@ -1,4 +1,5 @@
 package io.quorlite.sql;
+import java.util.Objects;
 
 import io.quorlite.command.SqlStatement;
 import io.quorlite.command.SqlStatement.Memory;
@@ -121,14 +122,19 @@ final class OwnTransaction implements Transcript.Answering {
                     : query(traits, parameters, nowMillis, ordinal);
         } catch (SQLException e) {
             throw undone(SqliteError.of(e));
-        }
+        } catch (SessionMemory.LimitException e) {
+ if (traits.isReplicated()) { round.repeat(); }
+ throw writer.isUnwanted() ? SqlFailure.cancelled() : e.failure();
+ }
     }
 
     /** Rebuilds the commit group without the statement that failed, and returns the failure for the client. */
     private SqlFailure undone(SqliteError error) {
+ SqlFailure limit = writer.limits().explain(error);
         round.repeat();
         // If the group is unwanted, no statement may follow: after a rollback by SQLite it would be committed.
-        return error.isInterrupt() || writer.isUnwanted() ? SqlFailure.cancelled() : error.failure();
+        if (limit != null && !writer.isUnwanted()) { return limit; }
+ return error.isInterrupt() || writer.isUnwanted() ? SqlFailure.cancelled() : error.failure();
     }
 
     /**
@@ -143,7 +149,7 @@ final class OwnTransaction implements Transcript.Answering {
         }
         SqliteError error;
         try {
-            error = run(FLUSH, Answers.UNREAD).error();
+            error = run(FLUSH, Answers.UNREAD, SqlWriter.VALUE_BYTES_MAX).error();
         } catch (SQLException e) {
             error = SqliteError.of(e);
         }
@@ -166,18 +172,16 @@ final class OwnTransaction implements Transcript.Answering {
             throws SQLException, SqlFailure {
         writer.recall(traits.asksSession() ? memory : null);
         writer.circumstances().ofQuery(nowMillis, SeededNumbers.ofQuery(seed, ordinal));
-        Answers.Kept answers = new Answers.Kept();
-        writer.setInterruptible(true);
+        Answers.Kept answers = new Answers.Kept(writer.limits().account());
+ writer.limits().begin(traits.valueBytesMax());
+ writer.setInterruptible(true);
         try {
             writer.run(traits.sql(), parameters, answers);
         } catch (SQLException e) {
             SqliteError error = SqliteError.of(e);
             if (error.isMachines()) {
-                throw e;
-            }
-            throw error.failure();
-        } finally {
-            writer.setInterruptible(false);
+                throw e; } throw Objects.requireNonNullElseGet(writer.limits().explain(error), error::failure); } finally { writer.setInterruptible(false);
+ writer.limits().end();
         }
         if (answers.isTooLarge()) {
             throw Answers.Kept.tooLarge();
@@ -199,9 +203,12 @@ final class OwnTransaction implements Transcript.Answering {
         SqlStatement statement = new SqlStatement(
                 traits.sql(), delayMillis, traits.counts(), traits.timeless(), recalled, 0, parameters);
         long cost = cost(statement);
-        Answers.Kept answers = new Answers.Kept();
-        TransactionRun.Ended ended = run(statement, answers);
-        SqliteError error = ended.error();
+        Answers.Kept answers = new Answers.Kept(writer.limits().account()); TransactionRun.Ended ended = run(statement, answers, traits.valueBytesMax()); SqliteError error = ended.error();
+ SqlFailure limit = error == null ? null : writer.limits().explain(error);
+ if (limit != null) {
+ round.repeat(); // the statement must stay out of the log: other members would run it without the limit
+ throw writer.isUnwanted() ? SqlFailure.cancelled() : limit;
+ }
         if (error != null && ended.undidAll()) {
             over = true;
             memory = new Memory(memory.lastRowid(), traits.counts() ? 0 : memory.changes());
@@ -231,12 +238,10 @@ final class OwnTransaction implements Transcript.Answering {
         return cost;
     }
 
-    private TransactionRun.Ended run(SqlStatement statement, Answers answers) throws SQLException {
-        writer.setInterruptible(true);
-        try {
-            return run.run(statement, answers);
-        } finally {
-            writer.setInterruptible(false);
+    private TransactionRun.Ended run(SqlStatement statement, Answers answers, int valueBytesMax) throws SQLException {
+ writer.limits().begin(valueBytesMax);
+ writer.setInterruptible(true); try { return run.run(statement, answers); } finally { writer.setInterruptible(false);
+ writer.limits().end();
         }
     }
 

@@ -1,4 +1,5 @@
 package io.quorlite.sql;
+import java.util.function.LongConsumer;
 
 import io.quorlite.command.SqlValue;
 import io.quorlite.jdbc.session.Column;
@@ -110,11 +111,11 @@ final class PreparedStatements {
     }
 
     /** Begins one whose rows are read as they are wanted; null where it gives none. */
-    @Nullable Open open(String sql, List<SqlValue> parameters) throws SQLException {
+    @Nullable Open open(String sql, List<SqlValue> parameters, LongConsumer charge) throws SQLException {
         Prepared prepared = take(sql);
         try {
             if (execute(prepared.statement, parameters)) {
-                return new Open(prepared);
+                return new Open(prepared, charge);
             }
         } catch (SQLException | RuntimeException e) {
             prepared.statement.close();
@@ -131,18 +132,18 @@ final class PreparedStatements {
         private final List<Column> columns;
         private final RowReader reader;
 
-        private Open(Prepared prepared) throws SQLException {
+        private Open(Prepared prepared, LongConsumer charge) throws SQLException {
             this.prepared = prepared;
             this.rows = prepared.rows(schema);
             this.columns = prepared.columns(rows, schema);
-            this.reader = new RowReader(prepared.pointer(), columns.size());
+            this.reader = new RowReader(prepared.pointer(), columns.size(), charge);
         }
 
         List<Column> columns() {
             return columns;
         }
 
- String sql() { return prepared.sql; }
+ 
 
         /** Null behind the last. */
         @Nullable Object @Nullable [] next() throws SQLException {
@@ -163,7 +164,7 @@ final class PreparedStatements {
     private void read(Prepared prepared, Answers answers) throws SQLException {
         try (ResultSet rows = prepared.rows(schema)) {
             List<Column> columns = prepared.columns(rows, schema);
-            RowReader reader = new RowReader(prepared.pointer(), columns.size());
+            RowReader reader = new RowReader(prepared.pointer(), columns.size(), answers::charge);
             answers.columns(columns);
             while (rows.next()) {
                 answers.row(reader.row());

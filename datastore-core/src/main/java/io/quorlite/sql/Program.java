@@ -1,4 +1,7 @@
 package io.quorlite.sql;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.HashMap;
 
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -28,7 +31,17 @@ final class Program {
     /** In the same: it is the second half of an update. */
     private static final int IS_UPDATE = 0x04;
 
-    private int programs;
+    /** Functions whose result is a number or a short text. */
+ private static final Set<String> SMALL_RESULTS = Set.of("abs", "avg", "count", "current_date", "current_time", "current_timestamp", "date", "datetime", "glob", "instr", "julianday", "length", "like", "random", "round", "sum", "time", "total", "typeof", "unixepoch", "uuid");
+
+ /** A register, or a column of a cursor, in the statement's program or a trigger's. */
+ private record Place(int program, int cursor, int index) {}
+
+ private static final int NO_CURSOR = -1;
+
+ private final Set<Place> computed = new HashSet<>();
+ private final Map<Place, Place> firstCopies = new HashMap<>();
+ private int programs;
     private boolean setsRowid;
     private boolean updatesRows;
     private boolean writes;
@@ -52,6 +65,7 @@ final class Program {
         try (PreparedStatement explain = connection.prepareStatement("EXPLAIN " + sql);
                 ResultSet instruction = explain.executeQuery()) {
             while (instruction.next()) {
+ program.countValues(instruction);
                 program.add(
                         instruction.getString(2),
                         instruction.getInt(3),
@@ -97,7 +111,31 @@ final class Program {
         }
     }
 
-    private void fails(int how) {
+    private void countValues(ResultSet instruction) throws SQLException {
+ switch (instruction.getString(2)) {
+ case "Function", "PureFunc", "AggStep" -> {
+ if (!SMALL_RESULTS.contains(name(instruction.getString(6)))) { computed.add(register(instruction.getInt(5))); }
+ }
+ case "Concat" -> computed.add(register(instruction.getInt(5)));
+ case "Column", "VColumn" -> copied(new Place(programs, instruction.getInt(3), instruction.getInt(4)), register(instruction.getInt(5)));
+ case "Copy" -> {
+ for (int i = instruction.getInt(5); i >= 0; i--) { copied(register(instruction.getInt(3) + i), register(instruction.getInt(4) + i)); }
+ }
+ default -> {}
+ }
+ }
+
+ private Place register(int index) { return new Place(programs, NO_CURSOR, index); }
+
+ /** The first copies of a row's columns are together no larger than the row, so only further copies count. */
+ private void copied(Place from, Place to) {
+ if (!firstCopies.computeIfAbsent(from, unused -> to).equals(to)) { computed.add(to); }
+ }
+
+ /** Returns how many values of any length the program may compute or duplicate and hold at the same time. */
+ int computedValues() { return computed.size(); }
+
+ private void fails(int how) {
         mayFail |= how == FAIL;
     }
 

@@ -259,7 +259,9 @@ public final class SqlDatabase implements AutoCloseable {
         return new SqlSession(parts.readers(), parts.leader(), whole, surroundings.millis(), surroundings.seeds());
     }
 
-    /** How far it is at least: exactly, while it is open, and after {@link #look}. */
+    OpenSessions sessions() { return sessions; }
+
+ /** How far it is at least: exactly, while it is open, and after {@link #look}. */
     synchronized RoundPosition position() {
         return open == null ? position : open.position();
     }

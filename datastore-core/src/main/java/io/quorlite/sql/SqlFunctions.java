@@ -18,7 +18,10 @@ final class SqlFunctions implements AutoCloseable {
     /** What {@code randomblob} gives at most: as much as a parameter may have. */
     static final int BLOB_BYTES_MAX = 16 << 20;
 
-    private static final int ANY_NUMBER = -1;
+    /** Of a text on its way from a function to SQLite. */
+ private static final int COPIES = 3;
+
+ private static final int ANY_NUMBER = -1;
     private static final int PLAIN = 0;
 
  /**
@@ -72,7 +75,7 @@ final class SqlFunctions implements AutoCloseable {
     /** Replaces the JDBC driver's extension functions that can crash the process. */
     private void addExtensions(Connection connection) throws SQLException {
         for (OrderStatistic.Kind kind : OrderStatistic.Kind.values()) {
-            Function.create(connection, kind.name().toLowerCase(Locale.ROOT), new OrderStatistic(kind, sqlite), 1, ALL_ENCODINGS);
+            Function.create(connection, kind.name().toLowerCase(Locale.ROOT), new OrderStatistic(kind, sqlite, circumstances), 1, ALL_ENCODINGS);
         }
         for (String name : List.of("replicate", "padl", "padr", "padc")) {
             add(connection, name, 2, ALL_ENCODINGS, call -> lengthened(name, call));
@@ -97,7 +100,10 @@ final class SqlFunctions implements AutoCloseable {
         if (repeats ? bytes > 0 && count > SqlWriter.VALUE_BYTES_MAX / bytes : added > SqlWriter.VALUE_BYTES_MAX - bytes) {
             throw new SqlFailure(SqlFailure.Kind.TOO_LARGE, SqliteError.TOO_BIG);
         }
-        if (repeats) {
+        long heapBytes = COPIES * (repeats ? bytes * count : bytes + added);
+ circumstances.charge(heapBytes);
+ circumstances.release(heapBytes); // garbage as soon as SQLite has its copy
+ if (repeats) {
             return value.isEmpty() ? "" : value.repeat((int) (end < 0 ? count : Math.min(count, 1))); // a C string ends at its first NUL
         }
         int left = (int) (name.equals("padl") ? added : name.equals("padc") ? added / 2 : 0);

@@ -1,4 +1,5 @@
 package io.quorlite.sql;
+import java.util.Objects;
 import io.quorlite.jdbc.session.LargeStack;
 
 import io.quorlite.command.SqlStatement.Memory;
@@ -28,6 +29,7 @@ final class SqlReader implements Transcript.Answering, AutoCloseable {
     private final PreparedStatements statements;
     private final RoundTable position;
  private final StackGuard stack;
+ private final StatementLimits limits;
     private final PreparedStatement begin;
     private final PreparedStatement rollback;
     private boolean begun;
@@ -59,6 +61,8 @@ final class SqlReader implements Transcript.Answering, AutoCloseable {
         statements = new PreparedStatements(connection);
         position = new RoundTable(connection);
  stack = new StackGuard(connection);
+ limits = new StatementLimits(connection);
+ circumstances.limitBy(limits);
         begin = connection.prepareStatement("BEGIN");
         rollback = connection.prepareStatement("ROLLBACK");
     }
@@ -66,7 +70,19 @@ final class SqlReader implements Transcript.Answering, AutoCloseable {
     /** What it says of queries stays true; whatever else it says here depends on a schema that may change. */
     @Override
     public StatementTraits traits(String sql) throws SqlFailure {
-        return classifier.isKnown(sql) ? classifier.traits(sql) : onSafeStack(sql, () -> classifier.traits(sql)); }
+        return classifier.isKnown(sql) ? classifier.traits(sql) : onSafeStack(sql, () -> classify(sql)); }
+
+ /** Preparing a statement can take much memory, too. */
+ private StatementTraits classify(String sql) throws SqlFailure {
+ try {
+ limits.begin(SqlWriter.VALUE_BYTES_MAX);
+ try { return classifier.traits(sql); } finally { limits.end(); }
+ } catch (SqlFailure e) {
+ throw Objects.requireNonNullElse(limits.explain(new SqliteError(e.code(), e.getMessage())), e);
+ } catch (SQLException e) { throw SqliteError.of(e).failure(); }
+ }
+
+ StatementLimits limits() { return limits; }
 
     /** Runs a task that prepares or runs {@code sql} on a stack that is large enough for it. */
     <T extends @Nullable Object> T onSafeStack(String sql, LargeStack.Task<T, SqlFailure> task) throws SqlFailure {
@@ -165,11 +181,11 @@ final class SqlReader implements Transcript.Answering, AutoCloseable {
  private @Nullable SqlRows beginQuery(StatementTraits traits, List<SqlValue> parameters, long nowMillis, int ordinal) throws SqlFailure {
  statements.requireParameters(traits, parameters); SeededNumbers numbers = SeededNumbers.ofQuery(seed, ordinal);
         Optional<PreparedStatements.Open> query =
-                run(nowMillis, numbers, () -> Optional.ofNullable(statements.open(traits.sql(), parameters)));
+                run(traits, nowMillis, numbers, () -> Optional.ofNullable(statements.open(traits.sql(), parameters, limits.account()::charge)));
         if (query.isEmpty()) {
             return null;
         }
-        UnreadRows unread = new UnreadRows(this, query.get(), nowMillis, numbers);
+        UnreadRows unread = new UnreadRows(this, traits, query.get(), nowMillis, numbers);
         List<@Nullable Object[]> first = unread.read(Integer.MAX_VALUE, FIRST_BYTES);
         return new SqlRows(unread.columns(), first, unread.isAtEnd() ? null : unread);
     }
@@ -180,12 +196,14 @@ final class SqlReader implements Transcript.Answering, AutoCloseable {
     }
 
     /** Does something that another thread may {@link #interrupt}. */
-    <T> T run(long nowMillis, SeededNumbers numbers, Query<T> query) throws SqlFailure {
+    <T> T run(StatementTraits traits, long nowMillis, SeededNumbers numbers, Query<T> query) throws SqlFailure {
         circumstances.ofQuery(nowMillis, numbers);
         setRunning(true);
         try {
-            return query.run();
-        } catch (SQLException e) {
+ limits.begin(traits.valueBytesMax());
+ try { return query.run(); } finally { limits.end(); }
+ } catch (SessionMemory.LimitException e) { throw e.failure();
+ } catch (SQLException e) {
             state = Changes.UNKNOWN; // SQLite may have ended the transaction
             throw failure(SqliteError.of(e));
         } finally {
@@ -207,8 +225,7 @@ final class SqlReader implements Transcript.Answering, AutoCloseable {
  statements.requireParameters(traits, parameters); if (traits.role() == StatementTraits.Role.SAVEPOINT) {
             state = Changes.UNKNOWN; // it is this client's alone
         }
-        Answers.Kept answers = new Answers.Kept();
-        run(nowMillis, SeededNumbers.ofQuery(seed, ordinal), () -> {
+        Answers.Kept answers = new Answers.Kept(limits.account()); run(traits, nowMillis, SeededNumbers.ofQuery(seed, ordinal), () -> {
             statements.run(traits.sql(), parameters, answers);
             return true;
         });
@@ -218,8 +235,9 @@ final class SqlReader implements Transcript.Answering, AutoCloseable {
         return new SqlResult(answers.rows(), 0, memory.lastRowid());
     }
 
-    private static SqlFailure failure(SqliteError error) {
-        return error.isInterrupt() ? SqlFailure.cancelled() : error.failure();
+    private SqlFailure failure(SqliteError error) {
+ SqlFailure limit = limits.explain(error);
+ return limit != null ? limit : error.isInterrupt() ? SqlFailure.cancelled() : error.failure();
     }
 
     private void setRunning(boolean now) {

@@ -1,4 +1,5 @@
 package io.quorlite.sql;
+import java.util.function.LongSupplier;
 import io.quorlite.jdbc.session.LargeStack;
 
 import io.quorlite.sqlite.ReadConnection;
@@ -29,14 +30,17 @@ final class SqlReaders implements AutoCloseable {
     private static final long LOOK_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private final SqliteDatabase<SqlReader> database;
-    private final Changes changes = new Changes();
+    private final LongSupplier tempBytesMax;
+ private final Changes changes = new Changes();
     private final Semaphore free = new Semaphore(MAX, true);
     private final Semaphore large = new Semaphore(LARGE_MAX);
     private final ArrayDeque<ReadConnection<SqlReader>> kept = new ArrayDeque<>(); // guards what follows, too
     private final Set<ReadConnection<SqlReader>> lent = new HashSet<>();
     private boolean closed;
 
-    SqlReaders(SqliteDatabase<SqlReader> database) {
+    /** @param tempBytesMax see {@link StatementLimits#limitTempFiles} */
+ SqlReaders(SqliteDatabase<SqlReader> database, LongSupplier tempBytesMax) {
+ this.tempBytesMax = tempBytesMax;
         this.database = database;
     }
 
@@ -107,7 +111,8 @@ final class SqlReaders implements AutoCloseable {
                 free.release();
             }
         }
-        synchronized (kept) {
+        opened.reader().limits().limitTempFiles(tempBytesMax);
+ synchronized (kept) {
             lent.add(opened);
         }
         return opened;

@@ -32,7 +32,8 @@ final class SqlSession implements AutoCloseable {
     private final LongSupplier millis;
     private final LongSupplier seeds;
 
-    private final ClientPace pace = new ClientPace();
+    private SessionMemory.Account account = SessionMemory.unlimited();
+ private final ClientPace pace = new ClientPace();
     private Memory memory = new Memory(0, 0);
     private @Nullable Transcript transcript; // of the transaction that is open
     private @Nullable Savepoints savepoints; // where it did not begin by BEGIN
@@ -40,6 +41,7 @@ final class SqlSession implements AutoCloseable {
     private boolean readOnly;
     private boolean withoutKeys;
     private boolean whole;
+ private String chargedSql = ""; // a batch holds its SQL string once
     private @Nullable ReadConnection<SqlReader> snapshot; // of the transaction that is open
     private final List<UnreadRows> unread = new ArrayList<>(); // on the snapshot
     private int queries; // of transactions that only read: each draws numbers of its own
@@ -66,7 +68,13 @@ final class SqlSession implements AutoCloseable {
         this.seeds = seeds;
     }
 
-    boolean inTransaction() {
+    /** Sets the account that statements are charged to. The caller settles it after each call. */
+ void setAccount(SessionMemory.Account charged) { account = charged; }
+
+ /** Returns about how much heap the open transaction takes. */
+ long heldBytes() { return transcript == null ? 0 : transcript.heldBytes(); }
+
+ boolean inTransaction() {
         return transcript != null;
     }
 
@@ -115,7 +123,7 @@ final class SqlSession implements AutoCloseable {
             return snapshot(open).reader().describe(sql);
         }
         waits.run(barrier::await);
-        ReadConnection<SqlReader> taken = take(new Transcript(0, memory));
+        ReadConnection<SqlReader> taken = take(new Transcript(0, memory, account));
         try {
             return taken.reader().describe(sql);
         } finally {
@@ -169,14 +177,23 @@ final class SqlSession implements AutoCloseable {
         if (open == null) {
             return verb.equals("SAVEPOINT") ? beginWith(sql, parameterSets) : single(sql, verb, parameterSets);
         }
-        List<SqlResult> results = run(open, sql, verb, parameterSets);
+        if (!readOnly && !SAVEPOINT.contains(verb)) { chargeStatement(sql, parameterSets); }
+ List<SqlResult> results = run(open, sql, verb, parameterSets);
         if (savepoints != null && SAVEPOINT.contains(verb) && savepoints.end(verb, sql)) {
             commit();
         }
         return results;
     }
 
-    private static boolean mayRead(String verb) {
+    /** A transaction that may write remembers its statements, in order to replay them. */
+ private void chargeStatement(String sql, List<List<SqlValue>> parameterSets) throws SqlFailure {
+ long bytes = sql.equals(chargedSql) ? 0 : sql.length();
+ for (List<SqlValue> parameters : parameterSets) { for (SqlValue parameter : parameters) { bytes += parameter.bytes(); } }
+ try { account.charge(bytes); } catch (SessionMemory.LimitException e) { throw e.failure(); }
+ chargedSql = sql;
+ }
+
+ private static boolean mayRead(String verb) {
         return verb.isEmpty() || READING.contains(verb);
     }
 
@@ -295,6 +312,7 @@ final class SqlSession implements AutoCloseable {
     private ReadConnection<SqlReader> take(Transcript asking) throws SqlFailure {
         ReadConnection<SqlReader> taken = readers.take();
         taken.reader().lendTo(asking.seed(), asking.memory());
+ taken.reader().limits().setAccount(account);
         ask(taken.reader());
         return taken;
     }
@@ -341,7 +359,7 @@ final class SqlSession implements AutoCloseable {
     }
 
     private List<SqlResult> single(String sql, String verb, List<List<SqlValue>> parameterSets) throws SqlFailure {
-        Transcript only = new Transcript(seeds.getAsLong(), memory);
+        Transcript only = new Transcript(seeds.getAsLong(), memory, account);
         if (mayRead(verb)) {
             waits.run(barrier::await);
             List<SqlResult> answer = answer(only, sql, parameterSets);
@@ -401,7 +419,7 @@ final class SqlSession implements AutoCloseable {
         if (transcript != null) {
             throw SqlFailure.ofStatement(1, "cannot start a transaction within a transaction");
         }
-        Transcript open = new Transcript(seeds.getAsLong(), memory);
+        Transcript open = new Transcript(seeds.getAsLong(), memory, account);
         transcript = open;
         readSequence = Turn.NOWHERE;
         if (immediate) {
@@ -452,6 +470,7 @@ final class SqlSession implements AutoCloseable {
     private void forget() throws SqlFailure {
         transcript = null;
         savepoints = null;
+ chargedSql = "";
         turn = null;
         endSnapshot();
     }

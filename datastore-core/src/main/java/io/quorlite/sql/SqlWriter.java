@@ -50,6 +50,7 @@ final class SqlWriter implements AutoCloseable {
     private final PreparedStatements statements;
     private final RoundTable position;
  private final StackGuard stack;
+ private final StatementLimits limits;
     private final PreparedStatement lastRowid;
     private final PreparedStatement pages;
     private final long pageBytes;
@@ -79,6 +80,8 @@ final class SqlWriter implements AutoCloseable {
         statements = new PreparedStatements(connection);
         position = new RoundTable(connection);
  stack = new StackGuard(connection);
+ limits = new StatementLimits(connection);
+ circumstances.limitBy(limits);
         lastRowid = connection.prepareStatement("SELECT last_insert_rowid()");
         pages = connection.prepareStatement("PRAGMA page_count");
         pageBytes = SqliteDatabase.number(connection, "PRAGMA page_size");
@@ -109,7 +112,9 @@ final class SqlWriter implements AutoCloseable {
         return classifier.traits(sql);
     }
 
-    StackGuard stack() { return stack; }
+    StatementLimits limits() { return limits; }
+
+ StackGuard stack() { return stack; }
 
  Circumstances circumstances() {
         return circumstances;

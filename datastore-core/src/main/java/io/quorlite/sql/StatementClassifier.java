@@ -21,7 +21,12 @@ final class StatementClassifier {
     /** What {@code VACUUM} becomes: a real one may number rows anew, each member in its own way. */
     static final String VACUUM = "PRAGMA incremental_vacuum";
 
-    private static final int TEXTS_MAX = 256;
+    /** Divided among the values that a statement computes at once, down to {@link #VALUE_BYTES_MIN} each. */
+ private static final int COMPUTED_BYTES_MAX = 512 << 20;
+
+ private static final int VALUE_BYTES_MIN = 256 << 10;
+
+ private static final int TEXTS_MAX = 256;
     private static final int TEXT_LENGTH_MAX = 16 << 10;
 
     private static final Set<String> ROW_VERBS = Set.of("INSERT", "REPLACE", "UPDATE", "DELETE", "WITH");
@@ -136,7 +141,7 @@ final class StatementClassifier {
                 StatementTraits.of(Role.QUERY, pragma.argument() == null ? OwnNames.hidden(sql, pragma.name()) : sql);
             case WRITE ->
                 new StatementTraits(
-                        Role.WRITE, sql, false, 0, false, Rowid.STAYS, false, false, pragma.defersConstraints(), false);
+                        Role.WRITE, sql, false, 0, false, Rowid.STAYS, false, false, pragma.defersConstraints(), false, SqlWriter.VALUE_BYTES_MAX);
             case NOTHING -> StatementTraits.of(Role.NOTHING, sql);
             case SETTING -> {
                 String question = "PRAGMA " + pragma.name();
@@ -195,7 +200,7 @@ final class StatementClassifier {
                 program.maySetRowid() ? Rowid.DEPENDS : program.setsRowid() ? Rowid.SET : Rowid.STAYS,
                 program.mayFail(),
                 program.changesSchema(),
-                program.changesSchema() && sql.toUpperCase(Locale.ROOT).contains("DEFERRED"), program.writesVirtualTable());
+                program.changesSchema() && sql.toUpperCase(Locale.ROOT).contains("DEFERRED"), program.writesVirtualTable(), Math.max(VALUE_BYTES_MIN, Math.min(SqlWriter.VALUE_BYTES_MAX, COMPUTED_BYTES_MAX / Math.max(1, program.computedValues()))));
     }
 
     private static void refuse(Program program) throws SqlFailure {

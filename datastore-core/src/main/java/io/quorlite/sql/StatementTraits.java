@@ -12,6 +12,8 @@ package io.quorlite.sql;
  * @param changesSchema whether statements may mean something else afterwards, or run in another way
  * @param defersConstraints whether from it on constraints may be checked by the commit alone
  * @param writesVirtualTable whether the statement or one of its triggers writes to a virtual table
+ * @param valueBytesMax the limit for one value or row when a client runs the statement. SQLite cannot be interrupted between two expressions, so
+ *     only this limit bounds the memory of a statement with many of them
  */
 record StatementTraits(
         Role role,
@@ -22,7 +24,7 @@ record StatementTraits(
         Rowid rowid,
         boolean mayFailHalfway,
         boolean changesSchema,
-        boolean defersConstraints, boolean writesVirtualTable) {
+        boolean defersConstraints, boolean writesVirtualTable, int valueBytesMax) {
     /** What becomes of it. */
     enum Role {
         QUERY,
@@ -47,13 +49,13 @@ record StatementTraits(
     }
 
     static StatementTraits of(Role role, String sql) {
-        return new StatementTraits(role, sql, false, 0, false, Rowid.STAYS, false, false, false, false);
+        return new StatementTraits(role, sql, false, 0, false, Rowid.STAYS, false, false, false, false, SqlWriter.VALUE_BYTES_MAX);
     }
 
     /** The same about another text. */
     StatementTraits as(String text) {
         return new StatementTraits(
-                role, text, counts, timeless, asksSession, rowid, mayFailHalfway, changesSchema, defersConstraints, writesVirtualTable);
+                role, text, counts, timeless, asksSession, rowid, mayFailHalfway, changesSchema, defersConstraints, writesVirtualTable, valueBytesMax);
     }
 
     /** Whether SQLite does it, or a part of it, already when it prepares it: then it must not be prepared for a look at it. */

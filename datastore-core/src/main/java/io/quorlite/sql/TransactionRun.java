@@ -97,6 +97,9 @@ final class TransactionRun {
         }
 
         @Override
+ public void charge(long bytes) { next.charge(bytes); }
+
+ @Override
         public void row(@Nullable Object[] values) {
             hash.row(values);
             next.row(values);

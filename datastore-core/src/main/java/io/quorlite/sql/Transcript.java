@@ -22,6 +22,7 @@ final class Transcript {
 
     private final long seed;
     private final Memory memory;
+ private final SessionMemory.Account account;
     private final List<Asked> asked = new ArrayList<>();
     private final ResultHash told = new ResultHash(0);
     private long bytes;
@@ -31,12 +32,21 @@ final class Transcript {
      * @param seed of all chance in the transaction
      * @param memory what the client's earlier transactions left for it
      */
-    Transcript(long seed, Memory memory) {
+    Transcript(long seed, Memory memory) { this(seed, memory, SessionMemory.unlimited()); }
+
+ /** @param account is charged for the transaction's statements and results */
+ Transcript(long seed, Memory memory, SessionMemory.Account account) {
+ this.account = account;
         this.seed = seed;
         this.memory = memory;
     }
 
-    long seed() {
+    SessionMemory.Account account() { return account; }
+
+ /** Returns about how much heap the remembered statements take. */
+ long heldBytes() { return Math.min(bytes, BYTES_MAX); }
+
+ long seed() {
         return seed;
     }
 
@@ -118,15 +128,15 @@ final class Transcript {
         Transcript again = new Transcript(seed, memory);
         for (Asked question : asked) {
             again.tellRowids(question.rowids);
-            try {
+            long usedBytes = account.usedBytes();
+ try {
                 again.ask(answering, question.sql, question.parameters, question.timeMillis);
             } catch (SqlFailure failure) {
                 switch (failure.kind()) {
                     case STATEMENT -> {} // is in the hash, as it was before
-                    case REFUSED, TOO_LARGE, ENDED -> throw changed(); // there was an answer before
-                    default -> throw failure;
-                }
-            }
+                    case REFUSED, TOO_LARGE, ENDED -> throw failure.code() == 0 ? changed() : SqlFailure.conflict("cannot replay the transaction: " + failure.getMessage()); // there was an answer before
+                    default -> throw failure; } } finally { account.settle(usedBytes); // the rows are only hashed
+ }
         }
         if (!isWhole() || again.told.value() != told.value()) {
             throw changed();

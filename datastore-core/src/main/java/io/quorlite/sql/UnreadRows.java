@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class UnreadRows {
     private final SqlReader reader;
-    private final PreparedStatements.Open query;
+    private final StatementTraits traits;
+ private final PreparedStatements.Open query;
     private final long askedMillis;
     private final SeededNumbers numbers;
     private @Nullable Object @Nullable [] next; // one ahead: the last page has to know that it is the last
@@ -24,7 +25,8 @@ final class UnreadRows {
      * @param query has begun on {@code reader}
      * @param askedMillis when the client asked: to functions of time it is still that time
      */
-    UnreadRows(SqlReader reader, PreparedStatements.Open query, long askedMillis, SeededNumbers numbers) {
+    UnreadRows(SqlReader reader, StatementTraits traits, PreparedStatements.Open query, long askedMillis, SeededNumbers numbers) {
+ this.traits = traits;
         this.reader = reader;
         this.query = query;
         this.askedMillis = askedMillis;
@@ -35,13 +37,16 @@ final class UnreadRows {
         return reader;
     }
 
-    String sql() { return query.sql(); }
+    String sql() { return traits.sql(); }
 
  List<Column> columns() {
         return query.columns();
     }
 
-    boolean isAtEnd() {
+    /** Returns the size of the row that was read ahead. */
+ long heldBytes() { return next == null ? 0 : Answers.bytes(next); }
+
+ boolean isAtEnd() {
         return next == null;
     }
 
@@ -58,11 +63,12 @@ final class UnreadRows {
     /** The next rows, one at least where there is one. It closes behind the last. */
     List<@Nullable Object[]> read(int rowsMax, long bytesMax) throws SqlFailure {
         List<@Nullable Object[]> rows = new ArrayList<>();
-        failed = true;
+        SessionMemory.Account account = reader.limits().account();
+ failed = true;
         try {
-            reader.run(askedMillis, numbers, () -> {
+            reader.run(traits, askedMillis, numbers, () -> {
                 long bytes = 0;
-                for (boolean more = true; more; more = next != null && rows.size() < rowsMax && bytes < bytesMax) {
+                for (boolean more = true; more; more = next != null && rows.size() < rowsMax && bytes < bytesMax && (rows.isEmpty() || !account.isScarce())) {
                     if (next != null) {
                         rows.add(next);
                         bytes += Answers.bytes(next);

@@ -290,7 +290,7 @@ class LeaderTransactionsTest extends LeaderInTest {
     /** Most members would be asked for a state that nobody looks at. */
     @Test
     void whoBeginsWithAWriteReadsNothingBefore() throws Exception {
-        try (SqlReaders readers = new SqlReaders(replica.database());
+        try (SqlReaders readers = new SqlReaders(replica.database(), () -> Long.MAX_VALUE);
                 SqlSession session = session(readers, () -> {
                     throw new AssertionError("asked for a state to read");
                 })) {
@@ -316,7 +316,7 @@ class LeaderTransactionsTest extends LeaderInTest {
                 throw new AssertionError(e);
             }
         };
-        try (SqlReaders readers = new SqlReaders(replica.database());
+        try (SqlReaders readers = new SqlReaders(replica.database(), () -> Long.MAX_VALUE);
                 SqlSession session = session(readers, barrier)) {
             String[] statements = texts.split("; ");
             int last = statements.length - 1;
@@ -332,7 +332,7 @@ class LeaderTransactionsTest extends LeaderInTest {
     @Test
     void whoStillLeadsTellsWhatItHas() throws Exception {
         AtomicInteger asked = new AtomicInteger();
-        try (SqlReaders readers = new SqlReaders(replica.database());
+        try (SqlReaders readers = new SqlReaders(replica.database(), () -> Long.MAX_VALUE);
                 SqlSession session = session(readers, asked::incrementAndGet)) {
             session.begin(true);
             session.execute("SELECT count(*) FROM t", List.of(List.of()));

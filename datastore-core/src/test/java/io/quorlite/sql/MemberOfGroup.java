@@ -63,7 +63,9 @@ final class MemberOfGroup implements Replica, AutoCloseable {
         log.start(this);
     }
 
-    SqlSession session() {
+    void limitSessions(SessionMemory memory) { database.sessions().setMemory(memory); }
+
+ SqlSession session() {
         return database.session(this::awaitApplied);
     }
 

@@ -26,7 +26,7 @@ class SqlReadersTest {
     @BeforeEach
     void open() throws Exception {
         database = SqliteDatabase.open(directory.resolve("one.db"), new SqlTables(), 0);
-        readers = new SqlReaders(database);
+        readers = new SqlReaders(database, () -> Long.MAX_VALUE);
         write("CREATE TABLE t(a)");
     }
 

@@ -32,7 +32,14 @@ final class StatementGenerator {
     private static final List<String> INDEXES =
             List.of("event(what)", "part(weight)", "item(amount DESC, name)", "event(chance)");
 
-    private final Simulation random;
+    /** Statements that stopped or crashed a member in version 0.2. */
+ static final List<String> HOSTILE = List.of("RELEASE '_quorlite'", "ROLLBACK TO '_quorlite'", "DROP TABLE word_idx",
+ "CREATE TRIGGER word_loop BEFORE INSERT ON word_data BEGIN SELECT raise(ABORT, 'no'); END",
+ "INSERT INTO event(what) SELECT replicate('x', 4294967297)",
+ "INSERT INTO event(chance) SELECT upper_quartile(id) FROM part",
+ "UPDATE pair SET note = length(a" + "||a".repeat(989) + ") WHERE a = 1");
+
+ private final Simulation random;
 
     StatementGenerator(Simulation random) {
         this.random = random;
@@ -78,7 +85,7 @@ final class StatementGenerator {
             case 30 -> new Drawn("INSERT INTO event SELECT what, at, chance FROM event LIMIT ?", number % 4);
             case 31 -> new Drawn("DELETE FROM event WHERE rowid % 3 = 0 AND (SELECT count(*) FROM event) > 200");
             case 32 -> new Drawn("UPDATE item SET name = name || 'x' WHERE id > ? AND length(name) < 9", number);
-            default -> new Drawn("VACUUM");
+            default -> new Drawn(number < 30 ? "VACUUM" : HOSTILE.get((int) (number % HOSTILE.size())));
         };
     }
 
