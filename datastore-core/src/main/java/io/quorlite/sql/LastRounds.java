@@ -1,4 +1,5 @@
 package io.quorlite.sql;
+import io.quorlite.jdbc.session.LargeStack;
 
 import io.quorlite.command.CommandCodec;
 import io.quorlite.command.Proposal;
@@ -51,7 +52,7 @@ public final class LastRounds implements AutoCloseable {
         for (Proposal proposal : CommandCodec.decode(entry)) {
             SqlRound round = SqlRound.in(proposal.command(), term);
             if (round != null) {
-                databases.apply(round, entry.length, index, term);
+                LargeStack.run(() -> databases.apply(round, entry.length, index, term));
             }
         }
         databases.passed(index);
@@ -59,6 +60,9 @@ public final class LastRounds implements AutoCloseable {
         if (failed != null) {
             throw new IOException("an SQL database cannot take what the log has", failed);
         }
+ if (!databases.lackingRoom().isEmpty()) {
+ throw new IOException("cannot apply log entry " + index + " to an SQL database; see the error logged before");
+ }
     }
 
     /** How many rounds each has had where that is not what was counted, by id; without those of which nothing is there. */

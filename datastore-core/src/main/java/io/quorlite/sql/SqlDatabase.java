@@ -1,4 +1,5 @@
 package io.quorlite.sql;
+import java.util.Optional;
 import io.quorlite.jdbc.session.LargeStack;
 
 import io.quorlite.command.SqlRound;
@@ -134,7 +135,7 @@ public final class SqlDatabase implements AutoCloseable {
         }
         RoundPosition found;
         try {
-            found = LargeStack.call(() -> StoppedDatabase.ask(file, connection -> new RoundTable(connection).read()));
+            found = LargeStack.call(() -> Optional.ofNullable(StoppedDatabase.ask(file, connection -> new RoundTable(connection).read()))).orElse(null);
         } catch (IOException | StorageException e) {
             found = null; // opening it tells more, and may mend it
         }

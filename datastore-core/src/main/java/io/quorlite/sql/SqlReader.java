@@ -85,7 +85,7 @@ final class SqlReader implements Transcript.Answering, AutoCloseable {
  StatementLimits limits() { return limits; }
 
     /** Runs a task that prepares or runs {@code sql} on a stack that is large enough for it. */
-    <T extends @Nullable Object> T onSafeStack(String sql, LargeStack.Task<T, SqlFailure> task) throws SqlFailure {
+    <T> T onSafeStack(String sql, LargeStack.Task<T, SqlFailure> task) throws SqlFailure {
         return LargeStack.isCurrent() || stack.isShallow(sql) ? task.run() : LargeStack.call(task);
     }
 
@@ -175,7 +175,7 @@ final class SqlReader implements Transcript.Answering, AutoCloseable {
      * @return null where it gives no rows
      */
     @Nullable SqlRows query(StatementTraits traits, List<SqlValue> parameters, long nowMillis, int ordinal) throws SqlFailure {
- return onSafeStack(traits.sql(), () -> beginQuery(traits, parameters, nowMillis, ordinal));
+ return onSafeStack(traits.sql(), () -> Optional.ofNullable(beginQuery(traits, parameters, nowMillis, ordinal))).orElse(null);
  }
 
  private @Nullable SqlRows beginQuery(StatementTraits traits, List<SqlValue> parameters, long nowMillis, int ordinal) throws SqlFailure {

@@ -109,6 +109,6 @@ class HostileSqlTest {
                 return decided;
             }
         });
-        return state.get();
+        return String.valueOf(state.get());
     }
 }

@@ -26,7 +26,7 @@ public final class LargeStack {
 
     /** Work that returns a result. */
     @FunctionalInterface
-    public interface Task<T extends @Nullable Object, E extends Exception> {
+    public interface Task<T, E extends Exception> {
         T run() throws E;
     }
 
@@ -59,7 +59,7 @@ public final class LargeStack {
      * Runs {@code task} on a large stack and waits for it to end. If that takes another thread, the task must not need a lock that the caller holds.
      * An interrupt of the caller is forwarded to the task, and stays set.
      */
-    public static <T extends @Nullable Object, E extends Exception> T call(Task<T, E> task) throws E {
+    public static <T, E extends Exception> T call(Task<T, E> task) throws E {
         if (isCurrent()) {
             return task.run();
         }
@@ -75,7 +75,7 @@ public final class LargeStack {
         }
     }
 
-    private static final class Handoff<T extends @Nullable Object, E extends Exception> implements Runnable {
+    private static final class Handoff<T, E extends Exception> implements Runnable {
         private final Task<T, E> task;
         private final Semaphore done = new Semaphore(0);
         private @Nullable T result;
