@@ -274,7 +274,7 @@ public final class Databases {
                 () -> new RemoteSession(leaders.get(), id, false),
                 // Where it is closed, this member says so: whoever was sent on would try again for ever.
                 () -> leading.getAsBoolean() || database.isClosed(),
- database::isClosed);
+                database::isClosed);
     }
 
     /**

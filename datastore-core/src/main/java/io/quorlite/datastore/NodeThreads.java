@@ -1,6 +1,6 @@
 package io.quorlite.datastore;
-import io.quorlite.jdbc.session.LargeStack;
 
+import io.quorlite.jdbc.session.LargeStack;
 import io.quorlite.watch.WatchLimits;
 import java.time.Duration;
 import java.util.concurrent.ExecutorService;
@@ -71,7 +71,10 @@ final class NodeThreads implements AutoCloseable {
                 seldom(bounded(node + "-hash", 1, WAITING_HASHES_MAX)),
                 seldom(bounded(node + "-former-data", 1, WAITING_FORMER_MAX)),
                 new GrowingPool(
-                        SQL_THREADS_MAX, WAITING_SQL_MAX, Duration.ofSeconds(IDLE_SECONDS_MAX), LargeStack.threads(node + "-sql")),
+                        SQL_THREADS_MAX,
+                        WAITING_SQL_MAX,
+                        Duration.ofSeconds(IDLE_SECONDS_MAX),
+                        LargeStack.threads(node + "-sql")),
                 Executors.newFixedThreadPool(WatchLimits.DEFAULT.catchUpRoundsMax(), named(node + "-watch")),
                 scheduler(node + "-timer"),
                 scheduler(node + "-maintenance"));

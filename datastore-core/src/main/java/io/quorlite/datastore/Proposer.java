@@ -47,9 +47,9 @@ final class Proposer {
     static final int IN_FLIGHT_MAX = 16;
 
     static final int PENDING_MAX = 20_000;
-    
-/** Follows the heap, but always admits the largest request, which has 10 MiB. */
-static final long WAITING_BYTES_MAX =
+
+    /** Follows the heap, but always admits the largest request, which has 10 MiB. */
+    static final long WAITING_BYTES_MAX =
             Math.min(64L << 20, Math.max(12L << 20, HeapLimits.ofThisProcess().resultBytes()));
 
     /**

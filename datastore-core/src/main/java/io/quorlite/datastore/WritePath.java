@@ -1,5 +1,4 @@
 package io.quorlite.datastore;
-import io.quorlite.mvcc.KeyRange;
 
 import io.quorlite.auth.Caller;
 import io.quorlite.command.Command;
@@ -7,6 +6,7 @@ import io.quorlite.datastore.DatastoreException.Kind;
 import io.quorlite.lease.LeaseTable;
 import io.quorlite.members.Alarm;
 import io.quorlite.mvcc.InvalidRequestException;
+import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.Op;
 import io.quorlite.mvcc.OpResult;
 import io.quorlite.mvcc.ResultMemory;
@@ -132,8 +132,8 @@ final class WritePath {
         if (scanned > SCANNED_BYTES_MAX && scanned > 2 * state.size().inUseBytes()) {
             return refused(
                     Kind.REQUEST_TOO_LARGE,
-                    "its comparisons and sorted ranges may scan " + scanned + " bytes; the limit is " + SCANNED_BYTES_MAX
-                            + " or twice the database, so use fewer or smaller ranges");
+                    "its comparisons and sorted ranges may scan " + scanned + " bytes; the limit is "
+                            + SCANNED_BYTES_MAX + " or twice the database, so use fewer or smaller ranges");
         }
         Supplier<CompletableFuture<T>> proposal = () ->
                 propose(caller, new Command.Write(txn), outcome -> answer.apply(((Outcome.Written) outcome).result()));
@@ -142,7 +142,9 @@ final class WritePath {
 
     private long scanBytes(KeyRange range, boolean values) {
         long keys = state.countAtOnce(range);
-        return Math.min(ResultMemory.bytesOf(keys, values ? keys * config.requestBytesMax() : 0), state.size().inUseBytes());
+        return Math.min(
+                ResultMemory.bytesOf(keys, values ? keys * config.requestBytesMax() : 0),
+                state.size().inUseBytes());
     }
 
     /** Decides from the index alone. It is false for the single-key transactions of a kube-apiserver. */

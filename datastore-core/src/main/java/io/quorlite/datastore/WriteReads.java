@@ -1,6 +1,6 @@
 package io.quorlite.datastore;
-import io.quorlite.mvcc.Compare;
 
+import io.quorlite.mvcc.Compare;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.Op;
 import io.quorlite.mvcc.Txn;
@@ -54,7 +54,10 @@ final class WriteReads {
         for (Op op : branch) {
             if (op instanceof Op.Nested nested) {
                 bytes += scannedBytesAtMost(nested.txn(), cost);
-            } else if (op instanceof Op.Range range && !range.keys().single() && !range.countOnly() && !range.isNaturalOrder()) {
+            } else if (op instanceof Op.Range range
+                    && !range.keys().single()
+                    && !range.countOnly()
+                    && !range.isNaturalOrder()) {
                 bytes += cost.bytes(range.keys(), !range.keysOnly() || range.sortTarget() == Op.SortTarget.VALUE);
             }
         }

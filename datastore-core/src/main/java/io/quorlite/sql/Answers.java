@@ -24,13 +24,13 @@ interface Answers {
     void row(@Nullable Object[] values);
 
     /**
- * Is called before {@code bytes} of heap are allocated for the next row.
- *
- * @throws SessionMemory.LimitException to end the statement
- */
- default void charge(long bytes) {}
+     * Is called before {@code bytes} of heap are allocated for the next row.
+     *
+     * @throws SessionMemory.LimitException to end the statement
+     */
+    default void charge(long bytes) {}
 
- /** About what a row takes in memory. */
+    /** About what a row takes in memory. */
     static long bytes(@Nullable Object[] values) {
         long bytes = 0;
         for (Object value : values) {
@@ -51,19 +51,25 @@ interface Answers {
         private final List<@Nullable Object[]> rows = new ArrayList<>();
         private @Nullable List<Column> columns;
         private long bytes;
- private final SessionMemory.Account account;
+        private final SessionMemory.Account account;
 
- Kept() { this(SessionMemory.unlimited()); }
+        Kept() {
+            this(SessionMemory.unlimited());
+        }
 
- Kept(SessionMemory.Account account) { this.account = account; }
+        Kept(SessionMemory.Account account) {
+            this.account = account;
+        }
 
- @Override
- public void charge(long more) {
- if (isTooLarge()) { throw new SessionMemory.LimitException(tooLarge()); }
- account.charge(more);
- }
+        @Override
+        public void charge(long more) {
+            if (isTooLarge()) {
+                throw new SessionMemory.LimitException(tooLarge());
+            }
+            account.charge(more);
+        }
 
- @Override
+        @Override
         public void columns(List<Column> described) {
             columns = described;
         }

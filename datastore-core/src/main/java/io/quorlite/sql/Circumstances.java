@@ -1,4 +1,5 @@
 package io.quorlite.sql;
+
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,7 +11,7 @@ final class Circumstances {
     private SeededNumbers numbers = new SeededNumbers(0);
     private boolean replicated;
     private int timeless;
- private @Nullable StatementLimits limits;
+    private @Nullable StatementLimits limits;
 
     /** A statement runs that only this member knows. */
     void ofQuery(long timeMillis, SeededNumbers numbers) {
@@ -33,14 +34,24 @@ final class Circumstances {
         timeless = without;
     }
 
-    void limitBy(StatementLimits connectionLimits) { limits = connectionLimits; }
+    void limitBy(StatementLimits connectionLimits) {
+        limits = connectionLimits;
+    }
 
- /** See {@link StatementLimits#charge}. */
- void charge(long bytes) throws SqlFailure { if (limits != null) { limits.charge(bytes); } }
+    /** See {@link StatementLimits#charge}. */
+    void charge(long bytes) throws SqlFailure {
+        if (limits != null) {
+            limits.charge(bytes);
+        }
+    }
 
- void release(long bytes) { if (limits != null) { limits.release(bytes); } }
+    void release(long bytes) {
+        if (limits != null) {
+            limits.release(bytes);
+        }
+    }
 
- long timeMillis() {
+    long timeMillis() {
         return timeMillis;
     }
 

@@ -41,7 +41,7 @@ final class ClientSession implements Session {
     private final StatementTimeout timeout;
     private final OpenSessions all;
     private final OpenCursors cursors;
- private final SessionMemory.Account account;
+    private final SessionMemory.Account account;
     private final ReentrantLock calls = new ReentrantLock(); // guards what is not volatile
     private ReadLevel level = ReadLevel.LINEARIZABLE;
     private @Nullable SqlFailure forgotten; // why the transaction is over, which its client does not know yet
@@ -60,8 +60,8 @@ final class ClientSession implements Session {
         this.session = sessions.apply(this::awaitLevel);
         this.timeout = new StatementTimeout(timer, session::cancel);
         this.cursors = new OpenCursors(session::read);
- this.account = all.memory().open();
- session.setAccount(account);
+        this.account = all.memory().open();
+        session.setAccount(account);
     }
 
     /**
@@ -110,13 +110,15 @@ final class ClientSession implements Session {
                 cursors.endOfTransaction();
             }
             settle();
- idleSinceNanos = System.nanoTime();
+            idleSinceNanos = System.nanoTime();
             calls.unlock();
         }
     }
 
- /** Releases the memory of the rows that went to the client or were discarded. */
- private void settle() { account.settle(session.heldBytes() + (cursors.isEmpty() ? 0 : cursors.bytes())); }
+    /** Releases the memory of the rows that went to the client or were discarded. */
+    private void settle() {
+        account.settle(session.heldBytes() + (cursors.isEmpty() ? 0 : cursors.bytes()));
+    }
 
     private <T> T limited(int timeoutMillis, Call<T> call) throws SqlFailure, SessionException {
         timeout.begin(timeoutMillis);
@@ -146,7 +148,10 @@ final class ClientSession implements Session {
         return switch (failure.kind()) {
             case STATEMENT -> SessionException.ofSqlite(failure.code(), message);
             case REFUSED -> new SessionException(Condition.REFUSED, message);
-            case TOO_LARGE -> failure.code() == 0 ? new SessionException(Condition.TOO_LARGE, message) : SessionException.ofSqlite(failure.code(), message);
+            case TOO_LARGE ->
+                failure.code() == 0
+                        ? new SessionException(Condition.TOO_LARGE, message)
+                        : SessionException.ofSqlite(failure.code(), message);
             case CONFLICT, ENDED, ALONE -> new SessionException(Condition.CONFLICT, message);
             case OUTCOME_UNKNOWN -> new SessionException(Condition.OUTCOME_UNKNOWN, message);
             case CANCELLED -> new SessionException(Condition.CANCELLED, message);
@@ -301,7 +306,7 @@ final class ClientSession implements Session {
         calls.lock();
         try {
             cursors.discard(cursor);
- settle();
+            settle();
         } finally {
             calls.unlock();
         }
@@ -414,7 +419,9 @@ final class ClientSession implements Session {
             session.close();
         } catch (SqlFailure e) {
             // it is over all the same
- } finally { settle(); }
+        } finally {
+            settle();
+        }
     }
 
     /** The database is closed here: ends what runs, and refuses what comes. */

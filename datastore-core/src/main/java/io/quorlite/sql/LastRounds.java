@@ -1,9 +1,9 @@
 package io.quorlite.sql;
-import io.quorlite.jdbc.session.LargeStack;
 
 import io.quorlite.command.CommandCodec;
 import io.quorlite.command.Proposal;
 import io.quorlite.command.SqlRound;
+import io.quorlite.jdbc.session.LargeStack;
 import io.quorlite.sql.SqlDatabase.Surroundings;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -60,9 +60,10 @@ public final class LastRounds implements AutoCloseable {
         if (failed != null) {
             throw new IOException("an SQL database cannot take what the log has", failed);
         }
- if (!databases.lackingRoom().isEmpty()) {
- throw new IOException("cannot apply log entry " + index + " to an SQL database; see the error logged before");
- }
+        if (!databases.lackingRoom().isEmpty()) {
+            throw new IOException(
+                    "cannot apply log entry " + index + " to an SQL database; see the error logged before");
+        }
     }
 
     /** How many rounds each has had where that is not what was counted, by id; without those of which nothing is there. */

@@ -1,8 +1,8 @@
 package io.quorlite.sql;
-import io.quorlite.jdbc.session.LargeStack;
 
 import io.quorlite.command.SqlValue;
 import io.quorlite.jdbc.session.Description;
+import io.quorlite.jdbc.session.LargeStack;
 import io.quorlite.jdbc.session.SqlTokens;
 import io.quorlite.sqlite.StorageException;
 import java.sql.SQLException;
@@ -188,7 +188,9 @@ final class LeaderTransactions {
     void end(Turn turn, boolean keep) throws SqlFailure {
         turn.endsWithFailure = true; // whatever it is, the client does not come again
         turn.ending = true;
-        try { use(turn, null, transaction -> { end(turn, transaction, keep);
+        try {
+            use(turn, null, transaction -> {
+                end(turn, transaction, keep);
                 return keep;
             });
         } catch (SqlFailure failure) {
@@ -260,8 +262,9 @@ final class LeaderTransactions {
         return SqlTokens.first(sql, 1).stream().anyMatch(verb -> FREEING.contains(verb.toUpperCase(Locale.ROOT)));
     }
 
-    private void end(Turn turn, OwnTransaction transaction, boolean keep) throws SQLException, SqlFailure { if (keep && !transaction.isOver()) {
- transaction.flush();
+    private void end(Turn turn, OwnTransaction transaction, boolean keep) throws SQLException, SqlFailure {
+        if (keep && !transaction.isOver()) {
+            transaction.flush();
             turn.kept = transaction.hasChanged();
             turns.round().finish();
         } else {
@@ -279,10 +282,10 @@ final class LeaderTransactions {
     }
 
     /** Waits for the turn, repeats what was undone meanwhile, and goes on with the transaction.
- *
- * @param sql the client's statement that {@code use} prepares or runs; null if there is none
- */
- private <T> T use(Turn turn, @Nullable String sql, Use<T> use) throws SqlFailure {
+     *
+     * @param sql the client's statement that {@code use} prepares or runs; null if there is none
+     */
+    private <T> T use(Turn turn, @Nullable String sql, Use<T> use) throws SqlFailure {
         turn.called();
         while (true) {
             turns.enter(turn);
@@ -295,8 +298,8 @@ final class LeaderTransactions {
                 failure = e;
             } catch (SQLException e) {
                 throw abort(turn, e);
- } catch (OwnRound.ReplayException e) {
- throw abort(turn, e.reason());
+            } catch (OwnRound.ReplayException e) {
+                throw abort(turn, e.reason());
             } catch (RuntimeException | Error e) {
                 throw broken(e); // want of memory, too, may have come anywhere within, and nobody else ends the use
             }
@@ -320,12 +323,13 @@ final class LeaderTransactions {
             stack.refresh();
         }
         OwnTransaction open = turn.transaction;
-        return stack.isCurrent() && (sql == null || stack.isShallow(sql))
+        return stack.isCurrent()
+                && (sql == null || stack.isShallow(sql))
                 && (open == null ? turn.transcript.allMatch(stack::isShallow) : !open.hasWrittenVirtualTable());
     }
 
     private <T> T runHere(Turn turn, Use<T> use) throws SqlFailure, SQLException {
- replica.writer().limits().setAccount(turn.transcript.account());
+        replica.writer().limits().setAccount(turn.transcript.account());
         return use.run(turn.transaction == null ? begun(turn) : turn.transaction);
     }
 
@@ -345,7 +349,8 @@ final class LeaderTransactions {
         if (error.isStorageFailure()) {
             return broken(StorageException.of("using the writer", cause));
         }
-        SqlFailure failure = SqlFailure.conflict("the transaction was rolled back with its commit group (" + error.message() + "); retry it");
+        SqlFailure failure = SqlFailure.conflict(
+                "the transaction was rolled back with its commit group (" + error.message() + "); retry it");
         turns.abort(turn, failure);
         return failure;
     }

@@ -26,7 +26,9 @@ record Nesting(int levels, boolean dependsOnData, boolean writes, Set<String> na
 
     private static final int COMMAS_MAX = 2_000;
 
-    private static final Set<String> OPERATORS = Set.of("and", "or", "not", "is", "in", "between", "collate", "case", "isnull", "notnull", "like", "glob", "match", "regexp", "join");
+    private static final Set<String> OPERATORS = Set.of(
+            "and", "or", "not", "is", "in", "between", "collate", "case", "isnull", "notnull", "like", "glob", "match",
+            "regexp", "join");
     private static final Set<String> COMPOUND = Set.of("union", "except", "intersect");
     private static final Set<String> RECURSIVE = Set.of("like", "glob", "match", "regexp", "median");
     private static final List<String> RECURSIVE_PREFIXES = List.of("json", "percentile", "pragma_", "rtree", "fts");
@@ -46,7 +48,9 @@ record Nesting(int levels, boolean dependsOnData, boolean writes, Set<String> na
         int deepest; // of the earlier items
         int shared; // levels that count for every item
 
-        Group(boolean substituted) { this.substituted = substituted; }
+        Group(boolean substituted) {
+            this.substituted = substituted;
+        }
 
         void endItem() {
             deepest = Math.max(deepest, Math.min(operators, EXPRESSION_LEVELS_MAX) + inner);
@@ -107,7 +111,8 @@ record Nesting(int levels, boolean dependsOnData, boolean writes, Set<String> na
             while (!outer.isEmpty()) {
                 close();
             }
-            return new Nesting(group.levels() + Math.min(commas, COMMAS_MAX) / COMMAS_PER_LEVEL, dependsOnData, writes, names);
+            return new Nesting(
+                    group.levels() + Math.min(commas, COMMAS_MAX) / COMMAS_PER_LEVEL, dependsOnData, writes, names);
         }
 
         private void operator(char symbol) {
@@ -120,9 +125,9 @@ record Nesting(int levels, boolean dependsOnData, boolean writes, Set<String> na
         /** Returns the token in lower case if it is not quoted. */
         private String word(char first) {
             if (tokens.end() - tokens.start() > NAME_LENGTH_MAX) {
- dependsOnData = true; // it may be a name that is missing from the set
- return "";
- }
+                dependsOnData = true; // it may be a name that is missing from the set
+                return "";
+            }
             String name = tokens.name().toLowerCase(Locale.ROOT);
             if (names.size() >= NAMES_MAX) {
                 dependsOnData = true; // the names are incomplete

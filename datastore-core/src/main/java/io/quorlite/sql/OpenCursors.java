@@ -24,7 +24,7 @@ final class OpenCursors {
      * @param rows the next ones
      * @param unread those behind them; null for none
      * @param ofTransaction whether it ends with the one that is open
- * @param bytes of all rows in the list that {@code rows} is a view of
+     * @param bytes of all rows in the list that {@code rows} is a view of
      */
     private record Rest(
             List<@Nullable Object[]> rows, @Nullable UnreadRows unread, boolean ofTransaction, long bytes) {
@@ -54,7 +54,13 @@ final class OpenCursors {
         if (end == rows.size() && answer.unread() == null) {
             return new Page(rows, Page.END);
         }
-        Rest rest = new Rest(rows.subList(end, rows.size()), answer.unread(), ofTransaction, rows.stream().mapToLong(row -> Answers.VALUE_BYTES + Answers.bytes(row)).sum());
+        Rest rest = new Rest(
+                rows.subList(end, rows.size()),
+                answer.unread(),
+                ofTransaction,
+                rows.stream()
+                        .mapToLong(row -> Answers.VALUE_BYTES + Answers.bytes(row))
+                        .sum());
         if (open.size() >= MAX) {
             rest.close();
             throw new SessionException(
@@ -80,7 +86,9 @@ final class OpenCursors {
         if (rest.rows.isEmpty() && rest.unread != null) {
             List<@Nullable Object[]> rows = reading.read(rest.unread, pageRows, PAGE_BYTES);
             return page(
-                    cursor, rows, new Rest(List.of(), rest.unread.isAtEnd() ? null : rest.unread, rest.ofTransaction, 0));
+                    cursor,
+                    rows,
+                    new Rest(List.of(), rest.unread.isAtEnd() ? null : rest.unread, rest.ofTransaction, 0));
         }
         int end = pageEnd(rest.rows, pageRows);
         return page(
@@ -117,11 +125,14 @@ final class OpenCursors {
         return open.isEmpty();
     }
 
- /** Returns about how much heap the unread rows take. */
- long bytes() {
- long bytes = 0;
- for (Rest rest : open.values()) { bytes += rest.bytes + (rest.unread == null ? 0 : rest.unread.heldBytes()); }
- return bytes; }
+    /** Returns about how much heap the unread rows take. */
+    long bytes() {
+        long bytes = 0;
+        for (Rest rest : open.values()) {
+            bytes += rest.bytes + (rest.unread == null ? 0 : rest.unread.heldBytes());
+        }
+        return bytes;
+    }
 
     void clear() {
         open.values().forEach(Rest::close);

@@ -1,5 +1,4 @@
 package io.quorlite.sql;
-import java.util.concurrent.atomic.AtomicLong;
 
 import io.quorlite.sql.SqlDatabase.Surroundings;
 import io.quorlite.sqlite.CorruptDatabaseException;
@@ -11,6 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.slf4j.Logger;
@@ -54,9 +54,11 @@ record OpenDatabase(SqlReplica replica, SqlReaders readers, WriterTurns turns, L
             replica.writer().limitStatements(surroundings.statementNanosMax());
             replica.writer().limitFile(new FileLimit(replica.database().writer(), quota, id, surroundings.room()));
             // A write also needs a statement journal, and a new index a sort of its table: both must work at the quota.
- AtomicLong committed = new AtomicLong();
- replica.writer().limits().limitTempFiles(() -> quota.tempBytesMax(surroundings.room()) + 2 * committed.get());
- replica.tellLength(length.andThen(committed::set));
+            AtomicLong committed = new AtomicLong();
+            replica.writer()
+                    .limits()
+                    .limitTempFiles(() -> quota.tempBytesMax(surroundings.room()) + 2 * committed.get());
+            replica.tellLength(length.andThen(committed::set));
         } catch (SQLException e) {
             replica.close();
             throw StorageException.of("preparing " + file, e);

@@ -22,7 +22,7 @@ final class OpenSessions implements AutoCloseable {
     private static final long LOOK_SECONDS = 30;
 
     private volatile SessionMemory memory = SessionMemory.OF_PROCESS;
- private final Executor threads;
+    private final Executor threads;
     private final Consumer<Throwable> failures;
     private final Set<ClientSession> open = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean ending = new AtomicBoolean();
@@ -72,12 +72,16 @@ final class OpenSessions implements AutoCloseable {
         }
     }
 
-    SessionMemory memory() { return memory; }
+    SessionMemory memory() {
+        return memory;
+    }
 
- /** Replaces the limit for sessions that open later, so that a test can reach it with little data. */
- void setMemory(SessionMemory limit) { memory = limit; }
+    /** Replaces the limit for sessions that open later, so that a test can reach it with little data. */
+    void setMemory(SessionMemory limit) {
+        memory = limit;
+    }
 
- boolean isEmpty() {
+    boolean isEmpty() {
         return open.isEmpty();
     }
 

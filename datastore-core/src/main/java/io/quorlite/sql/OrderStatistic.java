@@ -3,8 +3,8 @@ package io.quorlite.sql;
 import java.sql.SQLException;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
-import org.sqlite.core.Codes;
 import org.sqlite.Function;
+import org.sqlite.core.Codes;
 
 /**
  * The aggregates {@code mode}, {@code lower_quartile} and {@code upper_quartile}, with the results of the JDBC driver's native versions. Those recurse
@@ -12,14 +12,18 @@ import org.sqlite.Function;
  */
 final class OrderStatistic extends Function.Aggregate {
     /** The statistic, by its SQL name. */
-    enum Kind { MODE, LOWER_QUARTILE, UPPER_QUARTILE }
+    enum Kind {
+        MODE,
+        LOWER_QUARTILE,
+        UPPER_QUARTILE
+    }
 
     private static final long[] NONE = {};
     private static final int INITIAL_CAPACITY = 16;
 
     private final Kind kind;
     private final PlainSqlite sqlite;
- private final Circumstances circumstances;
+    private final Circumstances circumstances;
 
     /** Integers, or reals in an encoding that has the same order. */
     private long[] values = NONE;
@@ -30,7 +34,7 @@ final class OrderStatistic extends Function.Aggregate {
     private boolean real;
 
     OrderStatistic(Kind kind, PlainSqlite sqlite, Circumstances circumstances) {
- this.circumstances = circumstances;
+        this.circumstances = circumstances;
         this.kind = kind;
         this.sqlite = sqlite;
     }
@@ -42,7 +46,9 @@ final class OrderStatistic extends Function.Aggregate {
             return;
         }
         // A text that is a number counts as that number.
-        Object number = type == Codes.SQLITE_TEXT ? sqlite.ask("SELECT iif(radians(?1) IS NULL, NULL, ?1 + 0)", value_text(0)) : null;
+        Object number = type == Codes.SQLITE_TEXT
+                ? sqlite.ask("SELECT iif(radians(?1) IS NULL, NULL, ?1 + 0)", value_text(0))
+                : null;
         if (count == 0) {
             real = type != Codes.SQLITE_INTEGER && !(number instanceof Long);
         }
@@ -50,20 +56,25 @@ final class OrderStatistic extends Function.Aggregate {
             grow();
         }
         if (real) {
-            values[count++] = ordered(Double.doubleToLongBits(value_double(0) + 0.0)); // adding zero turns -0.0 into 0.0
+            values[count++] =
+                    ordered(Double.doubleToLongBits(value_double(0) + 0.0)); // adding zero turns -0.0 into 0.0
         } else {
             values[count++] = number instanceof Number parsed ? parsed.longValue() : value_long(0);
         }
     }
 
     private void grow() throws SQLException {
- int capacity = Math.max(INITIAL_CAPACITY, count + count / 2);
- try { circumstances.charge((long) capacity * Long.BYTES); } catch (SqlFailure e) { throw new SQLException(e.getMessage(), e); }
- values = Arrays.copyOf(values, capacity);
- circumstances.release((long) count * Long.BYTES);
- }
+        int capacity = Math.max(INITIAL_CAPACITY, count + count / 2);
+        try {
+            circumstances.charge((long) capacity * Long.BYTES);
+        } catch (SqlFailure e) {
+            throw new SQLException(e.getMessage(), e);
+        }
+        values = Arrays.copyOf(values, capacity);
+        circumstances.release((long) count * Long.BYTES);
+    }
 
- /** Converts between the bits of a real and a number that sorts like the real, in either direction. */
+    /** Converts between the bits of a real and a number that sorts like the real, in either direction. */
     private static long ordered(long bits) {
         return bits < 0 ? bits ^ Long.MAX_VALUE : bits;
     }
@@ -77,7 +88,7 @@ final class OrderStatistic extends Function.Aggregate {
         Arrays.sort(values, 0, count);
         Number answer = count == 0 ? null : kind == Kind.MODE ? mode() : quartile(kind == Kind.LOWER_QUARTILE ? 1 : 3);
         circumstances.release((long) values.length * Long.BYTES);
- values = NONE;
+        values = NONE;
         if (answer == null) {
             result();
         } else if (answer instanceof Long integer) {
@@ -121,8 +132,11 @@ final class OrderStatistic extends Function.Aggregate {
         if (real) {
             return toReal(value);
         }
-        return truncated(value); }
+        return truncated(value);
+    }
 
- /** Keeps the low 32 bits, as the native versions do: entries that version 0.2 wrote must give the same results. */
- private static long truncated(long value) { return (int) value; }
+    /** Keeps the low 32 bits, as the native versions do: entries that version 0.2 wrote must give the same results. */
+    private static long truncated(long value) {
+        return (int) value;
+    }
 }

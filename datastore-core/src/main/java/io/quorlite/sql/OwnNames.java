@@ -73,7 +73,11 @@ final class OwnNames {
         SqlTokens tokens = new SqlTokens(sql);
         while (tokens.next()) {
             boolean isName = texts || sql.charAt(tokens.start()) != '\'';
-            if (isName) { refuseName(tokens.name()); } } }
+            if (isName) {
+                refuseName(tokens.name());
+            }
+        }
+    }
 
     /** Rejects a reserved name, given without quotes. */
     static void refuseName(String name) throws SqlFailure {

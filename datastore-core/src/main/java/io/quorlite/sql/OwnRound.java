@@ -1,10 +1,9 @@
 package io.quorlite.sql;
-import io.quorlite.jdbc.session.LargeStack;
 
 import io.quorlite.command.SqlRound;
 import io.quorlite.command.SqlStatement.Memory;
 import io.quorlite.command.SqlTransaction;
-import io.quorlite.sqlite.StorageException;
+import io.quorlite.jdbc.session.LargeStack;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -159,11 +158,11 @@ final class OwnRound {
             return; // all of it is undone next
         }
         writer.stack().invalidate(); // the statement that failed may have unloaded the schema
- LargeStack.run(this::replay);
- }
+        LargeStack.run(this::replay);
+    }
 
- private void replay() {
- try {
+    private void replay() {
+        try {
             writer.rollback();
             writer.begin(withoutKeys);
             requireSame(TransactionRun.all(writer, base.hash(), timeMillis, finished), hash);
@@ -177,7 +176,9 @@ final class OwnRound {
 
     void requireSame(long repeated, long before) {
         if (repeated != before) {
-            throw new ReplayException(new SQLException("replayed statements gave different results")); } }
+            throw new ReplayException(new SQLException("replayed statements gave different results"));
+        }
+    }
 
     /** A failure to rebuild the commit group after a rollback. Nothing of the group was proposed, so it can be discarded. */
     static final class ReplayException extends RuntimeException {
@@ -190,7 +191,9 @@ final class OwnRound {
             this.reason = reason;
         }
 
-        SQLException reason() { return reason; }
+        SQLException reason() {
+            return reason;
+        }
     }
 
     /** What goes into the log. */

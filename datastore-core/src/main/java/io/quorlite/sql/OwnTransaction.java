@@ -1,5 +1,4 @@
 package io.quorlite.sql;
-import java.util.Objects;
 
 import io.quorlite.command.SqlStatement;
 import io.quorlite.command.SqlStatement.Memory;
@@ -12,6 +11,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +24,8 @@ final class OwnTransaction implements Transcript.Answering {
     static final long BYTES_MAX = 8 << 20;
 
     /** Makes virtual tables write what they buffer. The transaction's own savepoint releases this one. */
-    private static final SqlStatement FLUSH = new SqlStatement("SAVEPOINT " + RoundTable.NAME + "_flush", 0, false, 0, null, 0, List.of());
+    private static final SqlStatement FLUSH =
+            new SqlStatement("SAVEPOINT " + RoundTable.NAME + "_flush", 0, false, 0, null, 0, List.of());
 
     private final SqlWriter writer;
     private final OwnRound round;
@@ -75,9 +76,11 @@ final class OwnTransaction implements Transcript.Answering {
     }
 
     /** Returns whether a virtual table may have buffered rows, which any later statement can make it write. */
- boolean hasWrittenVirtualTable() { return wroteVirtualTable; }
+    boolean hasWrittenVirtualTable() {
+        return wroteVirtualTable;
+    }
 
- SqlTransaction kept() {
+    SqlTransaction kept() {
         return new SqlTransaction(seed, kept);
     }
 
@@ -123,18 +126,22 @@ final class OwnTransaction implements Transcript.Answering {
         } catch (SQLException e) {
             throw undone(SqliteError.of(e));
         } catch (SessionMemory.LimitException e) {
- if (traits.isReplicated()) { round.repeat(); }
- throw writer.isUnwanted() ? SqlFailure.cancelled() : e.failure();
- }
+            if (traits.isReplicated()) {
+                round.repeat();
+            }
+            throw writer.isUnwanted() ? SqlFailure.cancelled() : e.failure();
+        }
     }
 
     /** Rebuilds the commit group without the statement that failed, and returns the failure for the client. */
     private SqlFailure undone(SqliteError error) {
- SqlFailure limit = writer.limits().explain(error);
+        SqlFailure limit = writer.limits().explain(error);
         round.repeat();
         // If the group is unwanted, no statement may follow: after a rollback by SQLite it would be committed.
-        if (limit != null && !writer.isUnwanted()) { return limit; }
- return error.isInterrupt() || writer.isUnwanted() ? SqlFailure.cancelled() : error.failure();
+        if (limit != null && !writer.isUnwanted()) {
+            return limit;
+        }
+        return error.isInterrupt() || writer.isUnwanted() ? SqlFailure.cancelled() : error.failure();
     }
 
     /**
@@ -173,15 +180,19 @@ final class OwnTransaction implements Transcript.Answering {
         writer.recall(traits.asksSession() ? memory : null);
         writer.circumstances().ofQuery(nowMillis, SeededNumbers.ofQuery(seed, ordinal));
         Answers.Kept answers = new Answers.Kept(writer.limits().account());
- writer.limits().begin(traits.valueBytesMax());
- writer.setInterruptible(true);
+        writer.limits().begin(traits.valueBytesMax());
+        writer.setInterruptible(true);
         try {
             writer.run(traits.sql(), parameters, answers);
         } catch (SQLException e) {
             SqliteError error = SqliteError.of(e);
             if (error.isMachines()) {
-                throw e; } throw Objects.requireNonNullElseGet(writer.limits().explain(error), error::failure); } finally { writer.setInterruptible(false);
- writer.limits().end();
+                throw e;
+            }
+            throw Objects.requireNonNullElseGet(writer.limits().explain(error), error::failure);
+        } finally {
+            writer.setInterruptible(false);
+            writer.limits().end();
         }
         if (answers.isTooLarge()) {
             throw Answers.Kept.tooLarge();
@@ -203,12 +214,14 @@ final class OwnTransaction implements Transcript.Answering {
         SqlStatement statement = new SqlStatement(
                 traits.sql(), delayMillis, traits.counts(), traits.timeless(), recalled, 0, parameters);
         long cost = cost(statement);
-        Answers.Kept answers = new Answers.Kept(writer.limits().account()); TransactionRun.Ended ended = run(statement, answers, traits.valueBytesMax()); SqliteError error = ended.error();
- SqlFailure limit = error == null ? null : writer.limits().explain(error);
- if (limit != null) {
- round.repeat(); // the statement must stay out of the log: other members would run it without the limit
- throw writer.isUnwanted() ? SqlFailure.cancelled() : limit;
- }
+        Answers.Kept answers = new Answers.Kept(writer.limits().account());
+        TransactionRun.Ended ended = run(statement, answers, traits.valueBytesMax());
+        SqliteError error = ended.error();
+        SqlFailure limit = error == null ? null : writer.limits().explain(error);
+        if (limit != null) {
+            round.repeat(); // the statement must stay out of the log: other members would run it without the limit
+            throw writer.isUnwanted() ? SqlFailure.cancelled() : limit;
+        }
         if (error != null && ended.undidAll()) {
             over = true;
             memory = new Memory(memory.lastRowid(), traits.counts() ? 0 : memory.changes());
@@ -239,9 +252,13 @@ final class OwnTransaction implements Transcript.Answering {
     }
 
     private TransactionRun.Ended run(SqlStatement statement, Answers answers, int valueBytesMax) throws SQLException {
- writer.limits().begin(valueBytesMax);
- writer.setInterruptible(true); try { return run.run(statement, answers); } finally { writer.setInterruptible(false);
- writer.limits().end();
+        writer.limits().begin(valueBytesMax);
+        writer.setInterruptible(true);
+        try {
+            return run.run(statement, answers);
+        } finally {
+            writer.setInterruptible(false);
+            writer.limits().end();
         }
     }
 
@@ -266,7 +283,7 @@ final class OwnTransaction implements Transcript.Answering {
         hash = run.hash();
         bytes += cost;
         texts.add(statement.text());
- wroteVirtualTable |= traits.writesVirtualTable();
+        wroteVirtualTable |= traits.writesVirtualTable();
         changed |= traits.role() == Role.WRITE && (error == null || traits.mayFailHalfway());
         if (traits.changesSchema() || traits.role() == Role.SAVEPOINT) { // which may have undone such a change
             writer.schemaChanged();

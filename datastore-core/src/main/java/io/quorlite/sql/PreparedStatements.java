@@ -1,5 +1,4 @@
 package io.quorlite.sql;
-import java.util.function.LongConsumer;
 
 import io.quorlite.command.SqlValue;
 import io.quorlite.jdbc.session.Column;
@@ -12,6 +11,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.SQLiteErrorCode;
 import org.sqlite.core.CoreResultSet;
@@ -142,8 +142,6 @@ final class PreparedStatements {
         List<Column> columns() {
             return columns;
         }
-
- 
 
         /** Null behind the last. */
         @Nullable Object @Nullable [] next() throws SQLException {

@@ -35,7 +35,9 @@ final class ProcessUsage {
         }
     }
 
-    static Task currentTask() { return TASK.get(); }
+    static Task currentTask() {
+        return TASK.get();
+    }
 
     private static Task findTask() {
         try {
@@ -83,6 +85,8 @@ final class ProcessUsage {
 
     private static long field(String text, String name) {
         int start = text.indexOf(name);
-        return start < 0 ? 0 : Long.parseLong(text.substring(start + name.length()).trim().split("\\s", 2)[0]);
+        return start < 0
+                ? 0
+                : Long.parseLong(text.substring(start + name.length()).trim().split("\\s", 2)[0]);
     }
 }

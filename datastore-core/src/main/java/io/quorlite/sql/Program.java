@@ -1,12 +1,12 @@
 package io.quorlite.sql;
-import java.util.HashSet;
-import java.util.Map;
-import java.util.HashMap;
 
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -32,16 +32,37 @@ final class Program {
     private static final int IS_UPDATE = 0x04;
 
     /** Functions whose result is a number or a short text. */
- private static final Set<String> SMALL_RESULTS = Set.of("abs", "avg", "count", "current_date", "current_time", "current_timestamp", "date", "datetime", "glob", "instr", "julianday", "length", "like", "random", "round", "sum", "time", "total", "typeof", "unixepoch", "uuid");
+    private static final Set<String> SMALL_RESULTS = Set.of(
+            "abs",
+            "avg",
+            "count",
+            "current_date",
+            "current_time",
+            "current_timestamp",
+            "date",
+            "datetime",
+            "glob",
+            "instr",
+            "julianday",
+            "length",
+            "like",
+            "random",
+            "round",
+            "sum",
+            "time",
+            "total",
+            "typeof",
+            "unixepoch",
+            "uuid");
 
- /** A register, or a column of a cursor, in the statement's program or a trigger's. */
- private record Place(int program, int cursor, int index) {}
+    /** A register, or a column of a cursor, in the statement's program or a trigger's. */
+    private record Place(int program, int cursor, int index) {}
 
- private static final int NO_CURSOR = -1;
+    private static final int NO_CURSOR = -1;
 
- private final Set<Place> computed = new HashSet<>();
- private final Map<Place, Place> firstCopies = new HashMap<>();
- private int programs;
+    private final Set<Place> computed = new HashSet<>();
+    private final Map<Place, Place> firstCopies = new HashMap<>();
+    private int programs;
     private boolean setsRowid;
     private boolean updatesRows;
     private boolean writes;
@@ -65,7 +86,7 @@ final class Program {
         try (PreparedStatement explain = connection.prepareStatement("EXPLAIN " + sql);
                 ResultSet instruction = explain.executeQuery()) {
             while (instruction.next()) {
- program.countValues(instruction);
+                program.countValues(instruction);
                 program.add(
                         instruction.getString(2),
                         instruction.getInt(3),
@@ -93,7 +114,7 @@ final class Program {
             case "Halt", "HaltIfNull" -> fails(p2);
             case "VUpdate" -> {
                 writesVirtual |= programs == 1 && p1 != 0;
- reachesVirtual = true;
+                reachesVirtual = true;
                 fails(p5);
             }
             case "SetCookie" -> changesSchema |= p2 == SCHEMA_COOKIE;
@@ -112,30 +133,43 @@ final class Program {
     }
 
     private void countValues(ResultSet instruction) throws SQLException {
- switch (instruction.getString(2)) {
- case "Function", "PureFunc", "AggStep" -> {
- if (!SMALL_RESULTS.contains(name(instruction.getString(6)))) { computed.add(register(instruction.getInt(5))); }
- }
- case "Concat" -> computed.add(register(instruction.getInt(5)));
- case "Column", "VColumn" -> copied(new Place(programs, instruction.getInt(3), instruction.getInt(4)), register(instruction.getInt(5)));
- case "Copy" -> {
- for (int i = instruction.getInt(5); i >= 0; i--) { copied(register(instruction.getInt(3) + i), register(instruction.getInt(4) + i)); }
- }
- default -> {}
- }
- }
+        switch (instruction.getString(2)) {
+            case "Function", "PureFunc", "AggStep" -> {
+                if (!SMALL_RESULTS.contains(name(instruction.getString(6)))) {
+                    computed.add(register(instruction.getInt(5)));
+                }
+            }
+            case "Concat" -> computed.add(register(instruction.getInt(5)));
+            case "Column", "VColumn" ->
+                copied(
+                        new Place(programs, instruction.getInt(3), instruction.getInt(4)),
+                        register(instruction.getInt(5)));
+            case "Copy" -> {
+                for (int i = instruction.getInt(5); i >= 0; i--) {
+                    copied(register(instruction.getInt(3) + i), register(instruction.getInt(4) + i));
+                }
+            }
+            default -> {}
+        }
+    }
 
- private Place register(int index) { return new Place(programs, NO_CURSOR, index); }
+    private Place register(int index) {
+        return new Place(programs, NO_CURSOR, index);
+    }
 
- /** The first copies of a row's columns are together no larger than the row, so only further copies count. */
- private void copied(Place from, Place to) {
- if (!firstCopies.computeIfAbsent(from, unused -> to).equals(to)) { computed.add(to); }
- }
+    /** The first copies of a row's columns are together no larger than the row, so only further copies count. */
+    private void copied(Place from, Place to) {
+        if (!firstCopies.computeIfAbsent(from, unused -> to).equals(to)) {
+            computed.add(to);
+        }
+    }
 
- /** Returns how many values of any length the program may compute or duplicate and hold at the same time. */
- int computedValues() { return computed.size(); }
+    /** Returns how many values of any length the program may compute or duplicate and hold at the same time. */
+    int computedValues() {
+        return computed.size();
+    }
 
- private void fails(int how) {
+    private void fails(int how) {
         mayFail |= how == FAIL;
     }
 
@@ -162,7 +196,9 @@ final class Program {
     }
 
     /** Returns whether the statement or one of its triggers writes to a virtual table. */
-    boolean writesVirtualTable() { return reachesVirtual; }
+    boolean writesVirtualTable() {
+        return reachesVirtual;
+    }
 
     boolean writesTemp() {
         return writesTemp;

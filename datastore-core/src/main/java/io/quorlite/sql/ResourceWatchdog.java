@@ -20,7 +20,8 @@ import org.slf4j.LoggerFactory;
  */
 final class ResourceWatchdog {
     /** Half the heap's size, between 256 MiB and 1 GiB. */
-    static final long NATIVE_BYTES_MAX = Math.max(256L << 20, Math.min(1L << 30, Runtime.getRuntime().maxMemory() / 2));
+    static final long NATIVE_BYTES_MAX =
+            Math.max(256L << 20, Math.min(1L << 30, Runtime.getRuntime().maxMemory() / 2));
 
     static final ResourceWatchdog OF_PROCESS = new ResourceWatchdog();
 
@@ -109,7 +110,9 @@ final class ResourceWatchdog {
         return running;
     }
 
-    private synchronized List<StatementLimits> connections() { return List.copyOf(connections); }
+    private synchronized List<StatementLimits> connections() {
+        return List.copyOf(connections);
+    }
 
     private void check() throws SQLException {
         Map<StatementLimits.Run, Sample> current = new HashMap<>();
@@ -139,14 +142,25 @@ final class ResourceWatchdog {
     }
 
     private static void checkNativeMemory(List<Sample> slow, long nativeBytes) throws SQLException {
-        long grownBytes = nativeBytes - slow.stream().mapToLong(sample -> sample.nativeBaseBytes).min().orElseThrow();
+        long grownBytes = nativeBytes
+                - slow.stream()
+                        .mapToLong(sample -> sample.nativeBaseBytes)
+                        .min()
+                        .orElseThrow();
         if (grownBytes <= NATIVE_BYTES_MAX) {
             return;
         }
-        long mostFaults = slow.stream().mapToLong(sample -> sample.newFaults).max().orElseThrow();
+        long mostFaults =
+                slow.stream().mapToLong(sample -> sample.newFaults).max().orElseThrow();
         for (Sample sample : slow) {
             if (sample.newFaults >= Math.max(FAULTS_MIN, mostFaults / 2)) {
-                sample.limits.stop(sample.run, SqlFailure.ofLimit(SqlFailure.NO_MEMORY, "the running SQL statements took " + grownBytes + " bytes of native memory, and the limit for all of them is " + NATIVE_BYTES_MAX + "; aggregate fewer or smaller values, or retry later"));
+                sample.limits.stop(
+                        sample.run,
+                        SqlFailure.ofLimit(
+                                SqlFailure.NO_MEMORY,
+                                "the running SQL statements took " + grownBytes
+                                        + " bytes of native memory, and the limit for all of them is "
+                                        + NATIVE_BYTES_MAX + "; aggregate fewer or smaller values, or retry later"));
             }
         }
     }
@@ -160,7 +174,13 @@ final class ResourceWatchdog {
         for (Sample sample : slow) {
             long limit = sample.limits.tempBytesMax();
             if (sample.wroteSinceScan && bytes > limit) {
-                sample.limits.stop(sample.run, SqlFailure.ofLimit(SqlFailure.NO_SPACE, "the temporary files of SQL statements take " + bytes + " bytes, and the limit for all of them is " + limit + "; sort fewer rows, add an index, free disk space or raise storage.sqlQuotaBytes"));
+                sample.limits.stop(
+                        sample.run,
+                        SqlFailure.ofLimit(
+                                SqlFailure.NO_SPACE,
+                                "the temporary files of SQL statements take " + bytes
+                                        + " bytes, and the limit for all of them is " + limit
+                                        + "; sort fewer rows, add an index, free disk space or raise storage.sqlQuotaBytes"));
             }
             sample.wroteSinceScan = false;
         }

@@ -1,40 +1,41 @@
 package io.quorlite.sql;
-import java.util.Objects;
-import java.util.function.LongConsumer;
-import java.nio.charset.StandardCharsets;
-import java.nio.ByteBuffer;
-import org.sqlite.core.NativeDB;
-import java.lang.invoke.MethodType;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.MethodHandle;
 
 import io.quorlite.jdbc.session.Column;
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.core.Codes;
 import org.sqlite.core.DB;
+import org.sqlite.core.NativeDB;
 import org.sqlite.core.SafeStmtPtr;
 
 /** Reads rows as SQLite has them: every value in its own storage class. */
 final class RowReader {
     private static final byte[] EMPTY = {};
 
- /** A longer blob is charged twice, like any text: a response needs another copy of it. */
- private static final int LARGE_BLOB_BYTES = 1 << 20;
+    /** A longer blob is charged twice, like any text: a response needs another copy of it. */
+    private static final int LARGE_BLOB_BYTES = 1 << 20;
 
- /** Returns a value's bytes without copying them. The driver has no public way to ask for a length; null if this method is inaccessible, too. */
- private static final @Nullable MethodHandle NATIVE_BYTES = findNativeBytes();
+    /** Returns a value's bytes without copying them. The driver has no public way to ask for a length; null if this method is inaccessible, too. */
+    private static final @Nullable MethodHandle NATIVE_BYTES = findNativeBytes();
 
     private final SafeStmtPtr statement;
     private final int columns;
- private final LongConsumer charge;
+    private final LongConsumer charge;
 
     /** @param columns how many the statement's rows have
- * @param charge is called with the bytes of heap that a value needs, before they are allocated; may throw */ RowReader(SafeStmtPtr statement, int columns, LongConsumer charge) {
- this.charge = charge;
+     * @param charge is called with the bytes of heap that a value needs, before they are allocated; may throw */
+    RowReader(SafeStmtPtr statement, int columns, LongConsumer charge) {
+        this.charge = charge;
         this.statement = statement;
         this.columns = columns;
     }
@@ -70,7 +71,7 @@ final class RowReader {
 
     private @Nullable Object[] row(DB db, long pointer) throws SQLException {
         charge.accept((columns + 1L) * Answers.VALUE_BYTES);
- @Nullable Object[] values = new Object[columns];
+        @Nullable Object[] values = new Object[columns];
         for (int i = 0; i < columns; i++) {
             values[i] = value(db, pointer, i);
         }
@@ -78,38 +79,51 @@ final class RowReader {
     }
 
     private @Nullable Object value(DB db, long pointer, int column) throws SQLException {
- return switch (db.column_type(pointer, column)) {
- case Codes.SQLITE_INTEGER -> db.column_long(pointer, column);
- case Codes.SQLITE_FLOAT -> db.column_double(pointer, column);
- case Codes.SQLITE_TEXT -> new String(bytes(db, pointer, column, true), StandardCharsets.UTF_8);
- case Codes.SQLITE_BLOB -> bytes(db, pointer, column, false);
- default -> null; }; }
+        return switch (db.column_type(pointer, column)) {
+            case Codes.SQLITE_INTEGER -> db.column_long(pointer, column);
+            case Codes.SQLITE_FLOAT -> db.column_double(pointer, column);
+            case Codes.SQLITE_TEXT -> new String(bytes(db, pointer, column, true), StandardCharsets.UTF_8);
+            case Codes.SQLITE_BLOB -> bytes(db, pointer, column, false);
+            default -> null;
+        };
+    }
 
- private byte[] bytes(DB db, long pointer, int column, boolean text) throws SQLException {
- ByteBuffer buffer = nativeBytes(db, pointer, column);
- if (buffer == null) {
- byte[] copy = Objects.requireNonNullElse(db.column_blob(pointer, column), EMPTY); // null for an empty value
- charge(copy.length, text);
- return copy;
- }
- charge(buffer.remaining(), text);
- byte[] copy = new byte[buffer.remaining()];
- buffer.get(copy);
- return copy;
- }
+    private byte[] bytes(DB db, long pointer, int column, boolean text) throws SQLException {
+        ByteBuffer buffer = nativeBytes(db, pointer, column);
+        if (buffer == null) {
+            byte[] copy = Objects.requireNonNullElse(db.column_blob(pointer, column), EMPTY); // null for an empty value
+            charge(copy.length, text);
+            return copy;
+        }
+        charge(buffer.remaining(), text);
+        byte[] copy = new byte[buffer.remaining()];
+        buffer.get(copy);
+        return copy;
+    }
 
- private void charge(long length, boolean text) { charge.accept(text || length > LARGE_BLOB_BYTES ? 2 * length : length); }
+    private void charge(long length, boolean text) {
+        charge.accept(text || length > LARGE_BLOB_BYTES ? 2 * length : length);
+    }
 
- private static @Nullable ByteBuffer nativeBytes(DB db, long pointer, int column) throws SQLException {
- try {
- return NATIVE_BYTES == null ? null : (ByteBuffer) NATIVE_BYTES.invokeExact((NativeDB) db, pointer, column);
- } catch (SQLException | RuntimeException | Error e) { throw e;
- } catch (Throwable e) { throw new SQLException("cannot read column " + column, e); }
- }
+    private static @Nullable ByteBuffer nativeBytes(DB db, long pointer, int column) throws SQLException {
+        try {
+            return NATIVE_BYTES == null ? null : (ByteBuffer) NATIVE_BYTES.invokeExact((NativeDB) db, pointer, column);
+        } catch (SQLException | RuntimeException | Error e) {
+            throw e;
+        } catch (Throwable e) {
+            throw new SQLException("cannot read column " + column, e);
+        }
+    }
 
- private static @Nullable MethodHandle findNativeBytes() {
- try {
- return MethodHandles.privateLookupIn(NativeDB.class, MethodHandles.lookup()).findVirtual(NativeDB.class, "column_text_utf8", MethodType.methodType(ByteBuffer.class, long.class, int.class));
- } catch (ReflectiveOperationException e) { return null; }
- }
+    private static @Nullable MethodHandle findNativeBytes() {
+        try {
+            return MethodHandles.privateLookupIn(NativeDB.class, MethodHandles.lookup())
+                    .findVirtual(
+                            NativeDB.class,
+                            "column_text_utf8",
+                            MethodType.methodType(ByteBuffer.class, long.class, int.class));
+        } catch (ReflectiveOperationException e) {
+            return null;
+        }
+    }
 }

@@ -15,7 +15,8 @@ import java.util.Locale;
  * @param table the lower-case name of the table or view that the object is, or belongs to
  */
 record SchemaObject(String type, String table, String sql) {
-    private static final String ALL = "SELECT iif(type = 'table' AND rootpage = 0, 'virtual', type), tbl_name, sql FROM main.sqlite_schema WHERE sql IS NOT NULL";
+    private static final String ALL =
+            "SELECT iif(type = 'table' AND rootpage = 0, 'virtual', type), tbl_name, sql FROM main.sqlite_schema WHERE sql IS NOT NULL";
 
     static List<SchemaObject> readAll(Connection connection) throws SQLException {
         return read(connection, ALL);
@@ -27,13 +28,17 @@ record SchemaObject(String type, String table, String sql) {
 
     private static List<SchemaObject> read(Connection connection, String query) throws SQLException {
         List<SchemaObject> objects = new ArrayList<>();
-        try (Statement statement = connection.createStatement(); ResultSet rows = statement.executeQuery(query)) {
+        try (Statement statement = connection.createStatement();
+                ResultSet rows = statement.executeQuery(query)) {
             while (rows.next()) {
-                objects.add(new SchemaObject(rows.getString(1), rows.getString(2).toLowerCase(Locale.ROOT), rows.getString(3)));
+                objects.add(new SchemaObject(
+                        rows.getString(1), rows.getString(2).toLowerCase(Locale.ROOT), rows.getString(3)));
             }
         }
         return objects;
     }
 
-    boolean is(String wanted) { return type.equals(wanted); }
+    boolean is(String wanted) {
+        return type.equals(wanted);
+    }
 }

@@ -8,7 +8,8 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class SessionMemory {
     /** Shared by all members in this JVM, like the heap. */
-    static final SessionMemory OF_PROCESS = new SessionMemory(Runtime.getRuntime().maxMemory() / 4);
+    static final SessionMemory OF_PROCESS =
+            new SessionMemory(Runtime.getRuntime().maxMemory() / 4);
 
     /** What each session may use beyond the limit, so that small statements always work. Also the unit in which a session reserves memory. */
     static final long ALLOWANCE_BYTES = 32 << 10;
@@ -16,14 +17,22 @@ final class SessionMemory {
     private final long bytesMax;
     private final AtomicLong reserved = new AtomicLong();
 
-    SessionMemory(long bytesMax) { this.bytesMax = bytesMax; }
+    SessionMemory(long bytesMax) {
+        this.bytesMax = bytesMax;
+    }
 
     /** Returns an account without a limit. */
-    static Account unlimited() { return new SessionMemory(Long.MAX_VALUE).open(); }
+    static Account unlimited() {
+        return new SessionMemory(Long.MAX_VALUE).open();
+    }
 
-    Account open() { return new Account(); }
+    Account open() {
+        return new Account();
+    }
 
-    long reservedBytes() { return reserved.get(); }
+    long reservedBytes() {
+        return reserved.get();
+    }
 
     /** Ends a statement from within a callback that cannot throw {@link SqlFailure}. */
     static final class LimitException extends RuntimeException {
@@ -36,7 +45,9 @@ final class SessionMemory {
             this.failure = failure;
         }
 
-        SqlFailure failure() { return failure; }
+        SqlFailure failure() {
+            return failure;
+        }
     }
 
     /** One session's share. Not thread-safe. */
@@ -44,7 +55,9 @@ final class SessionMemory {
         private long usedBytes;
         private long reservedBytes;
 
-        long usedBytes() { return usedBytes; }
+        long usedBytes() {
+            return usedBytes;
+        }
 
         /**
          * Charges memory that the caller is about to allocate.
@@ -66,8 +79,15 @@ final class SessionMemory {
         private SqlFailure failure(boolean alone) {
             String remedy = "read large results in auto-commit mode or in a read-only transaction, which stream them";
             return alone
-                    ? new SqlFailure(SqlFailure.Kind.TOO_LARGE, "this session needs more than " + bytesMax + " bytes of heap, the limit for all SQL sessions of this member; " + remedy + ", or increase the heap")
-                    : SqlFailure.ofLimit(SqlFailure.NO_MEMORY, "the SQL sessions of this member use their limit of " + bytesMax + " bytes of heap; retry later, or " + remedy);
+                    ? new SqlFailure(
+                            SqlFailure.Kind.TOO_LARGE,
+                            "this session needs more than " + bytesMax
+                                    + " bytes of heap, the limit for all SQL sessions of this member; " + remedy
+                                    + ", or increase the heap")
+                    : SqlFailure.ofLimit(
+                            SqlFailure.NO_MEMORY,
+                            "the SQL sessions of this member use their limit of " + bytesMax
+                                    + " bytes of heap; retry later, or " + remedy);
         }
 
         /** Returns whether a page of a streamed result should end early, because little memory is left. */

@@ -19,7 +19,17 @@ import java.util.Set;
 final class ShadowTables {
     private static final List<String> FTS3 = List.of("segments", "segdir", "docsize", "stat");
     private static final List<String> RTREE = List.of("node", "rowid", "parent");
-    private static final Map<String, List<String>> SUFFIXES = Map.of("fts3", FTS3, "fts4", FTS3, "fts5", List.of("data", "idx", "docsize", "config"), "rtree", RTREE, "rtree_i32", RTREE);
+    private static final Map<String, List<String>> SUFFIXES = Map.of(
+            "fts3",
+            FTS3,
+            "fts4",
+            FTS3,
+            "fts5",
+            List.of("data", "idx", "docsize", "config"),
+            "rtree",
+            RTREE,
+            "rtree_i32",
+            RTREE);
 
     private ShadowTables() {}
 
@@ -30,7 +40,9 @@ final class ShadowTables {
             targets.retainAll(names(connection));
         }
         if (!targets.isEmpty()) {
-            throw SqlFailure.refused("cannot change the definition of " + targets.get(0) + ", or attach a trigger, index or foreign key to it: it is a shadow table; change or drop its virtual table instead");
+            throw SqlFailure.refused(
+                    "cannot change the definition of " + targets.get(0)
+                            + ", or attach a trigger, index or foreign key to it: it is a shadow table; change or drop its virtual table instead");
         }
     }
 
@@ -40,7 +52,9 @@ final class ShadowTables {
         for (SchemaObject object : SchemaObject.readAll(connection)) {
             for (String target : targets(object.sql())) {
                 if (names.contains(target)) {
-                    throw SqlFailure.refused("cannot write to a virtual table while a trigger, index or foreign key is attached to the shadow table " + target + "; drop it first");
+                    throw SqlFailure.refused(
+                            "cannot write to a virtual table while a trigger, index or foreign key is attached to the shadow table "
+                                    + target + "; drop it first");
                 }
             }
         }

@@ -1,11 +1,11 @@
 package io.quorlite.sql;
+
+import io.quorlite.sqlite.CorruptDatabaseException;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
-
-import io.quorlite.sqlite.CorruptDatabaseException;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,9 +19,9 @@ final class Soundness implements Consumer<Throwable> {
     private final long id;
     private final Consumer<Throwable> fatal;
     private final Runnable stopApplying;
- private volatile boolean needsCopy;
- private volatile @Nullable Throwable suspendedBy;
- private volatile long suspendedNanos;
+    private volatile boolean needsCopy;
+    private volatile @Nullable Throwable suspendedBy;
+    private volatile long suspendedNanos;
     private volatile boolean lacksRoom;
 
     /**
@@ -39,14 +39,21 @@ final class Soundness implements Consumer<Throwable> {
     public void accept(Throwable error) {
         if (error instanceof CorruptDatabaseException) {
             lost("is damaged: " + error.getMessage());
-        } else if (isDiskError(error)) { fatal.accept(error); } else { suspend(error); } }
+        } else if (isDiskError(error)) {
+            fatal.accept(error);
+        } else {
+            suspend(error);
+        }
+    }
 
     private static boolean isDiskError(Throwable error) {
         for (Throwable cause = error; cause != null; cause = cause.getCause()) {
             if (cause instanceof IOException) {
                 return true;
             }
-            if (cause instanceof SQLException sql && (SqliteError.of(sql).isStorageFailure() || SqliteError.of(sql).isFull())) {
+            if (cause instanceof SQLException sql
+                    && (SqliteError.of(sql).isStorageFailure()
+                            || SqliteError.of(sql).isFull())) {
                 return true;
             }
         }
@@ -55,16 +62,24 @@ final class Soundness implements Consumer<Throwable> {
 
     /** Takes only this database out of service. Its file is intact, and the member retains the log for it, as on a full disk. */
     private void suspend(Throwable error) {
-        log.error("the SQL database {} is suspended on this member after an error, and is reopened in {} s", Long.toHexString(id), TimeUnit.NANOSECONDS.toSeconds(RETRY_NANOS), error);
+        log.error(
+                "the SQL database {} is suspended on this member after an error, and is reopened in {} s",
+                Long.toHexString(id),
+                TimeUnit.NANOSECONDS.toSeconds(RETRY_NANOS),
+                error);
         stopApplying.run();
         suspendedNanos = System.nanoTime();
         suspendedBy = error;
     }
 
-    boolean isSuspended() { return suspendedBy != null; }
+    boolean isSuspended() {
+        return suspendedBy != null;
+    }
 
     /** Returns whether a suspended database is due to be reopened. */
-    boolean isRetryDue() { return System.nanoTime() - suspendedNanos >= RETRY_NANOS; }
+    boolean isRetryDue() {
+        return System.nanoTime() - suspendedNanos >= RETRY_NANOS;
+    }
 
     /** It stays as it is until a copy takes its place. */
     void lost(String reason) {
@@ -93,7 +108,10 @@ final class Soundness implements Consumer<Throwable> {
 
     void require() throws SqlFailure {
         if (suspendedBy != null) {
-            throw new SqlFailure(SqlFailure.Kind.UNAVAILABLE, "this member has suspended the database after an error (" + suspendedBy + "); retry on another member");
+            throw new SqlFailure(
+                    SqlFailure.Kind.UNAVAILABLE,
+                    "this member has suspended the database after an error (" + suspendedBy
+                            + "); retry on another member");
         }
         if (lacksRoom) {
             throw new SqlFailure(

@@ -1,9 +1,8 @@
 package io.quorlite.sql;
-import java.util.Optional;
-import io.quorlite.jdbc.session.LargeStack;
 
 import io.quorlite.command.SqlRound;
 import io.quorlite.jdbc.session.Condition;
+import io.quorlite.jdbc.session.LargeStack;
 import io.quorlite.jdbc.session.Session;
 import io.quorlite.jdbc.session.SessionException;
 import io.quorlite.sqlite.CorruptDatabaseException;
@@ -13,6 +12,7 @@ import io.quorlite.sqlite.StorageException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -135,7 +135,9 @@ public final class SqlDatabase implements AutoCloseable {
         }
         RoundPosition found;
         try {
-            found = LargeStack.call(() -> Optional.ofNullable(StoppedDatabase.ask(file, connection -> new RoundTable(connection).read()))).orElse(null);
+            found = LargeStack.call(() -> Optional.ofNullable(
+                            StoppedDatabase.ask(file, connection -> new RoundTable(connection).read())))
+                    .orElse(null);
         } catch (IOException | StorageException e) {
             found = null; // opening it tells more, and may mend it
         }
@@ -165,7 +167,8 @@ public final class SqlDatabase implements AutoCloseable {
         }
         OpenDatabase opened;
         try {
-            opened = LargeStack.call(() -> OpenDatabase.open(file, id, surroundings, quota, bytes -> committedBytes = bytes, soundness));
+            opened = LargeStack.call(
+                    () -> OpenDatabase.open(file, id, surroundings, quota, bytes -> committedBytes = bytes, soundness));
         } catch (IOException e) {
             throw new StorageException("opening " + file, e);
         }
@@ -260,9 +263,11 @@ public final class SqlDatabase implements AutoCloseable {
         return new SqlSession(parts.readers(), parts.leader(), whole, surroundings.millis(), surroundings.seeds());
     }
 
-    OpenSessions sessions() { return sessions; }
+    OpenSessions sessions() {
+        return sessions;
+    }
 
- /** How far it is at least: exactly, while it is open, and after {@link #look}. */
+    /** How far it is at least: exactly, while it is open, and after {@link #look}. */
     synchronized RoundPosition position() {
         return open == null ? position : open.position();
     }
@@ -314,7 +319,7 @@ public final class SqlDatabase implements AutoCloseable {
 
     private void meet(SqlRound round, long index, long term) {
         long freeBytes = surroundings.room().freeBytes();
- OpenDatabase taken = take();
+        OpenDatabase taken = take();
         try {
             RoundPosition had = taken.position();
             long next = had.sequence() + 1;
@@ -360,7 +365,9 @@ public final class SqlDatabase implements AutoCloseable {
 
     /** Returns whether a paused database should be reopened: the disk has more free space, or the delay after an error has passed. */
     public boolean hasMoreRoom() {
-        return soundness.isSuspended() ? soundness.isRetryDue() : surroundings.room().freeBytes() >= wantedBytes;
+        return soundness.isSuspended()
+                ? soundness.isRetryDue()
+                : surroundings.room().freeBytes() >= wantedBytes;
     }
 
     /** Whether it keeps all that it was given meanwhile: else only a copy, or the log from its beginning, has that. */

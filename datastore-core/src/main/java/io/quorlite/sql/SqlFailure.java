@@ -27,11 +27,11 @@ public final class SqlFailure extends Exception {
     }
 
     /** SQLite's result codes for {@link #ofLimit}. */
- static final int NO_MEMORY = 7;
+    static final int NO_MEMORY = 7;
 
- static final int NO_SPACE = 13;
+    static final int NO_SPACE = 13;
 
- private final Kind kind;
+    private final Kind kind;
     private final int code;
 
     private SqlFailure(Kind kind, int code, String message) {
@@ -50,9 +50,11 @@ public final class SqlFailure extends Exception {
     }
 
     /** Returns the failure of a statement that met a limit shared with other clients, and may succeed later. */
- static SqlFailure ofLimit(int code, String message) { return new SqlFailure(Kind.TOO_LARGE, code, message); }
+    static SqlFailure ofLimit(int code, String message) {
+        return new SqlFailure(Kind.TOO_LARGE, code, message);
+    }
 
- static SqlFailure refused(String message) {
+    static SqlFailure refused(String message) {
         return new SqlFailure(Kind.REFUSED, message);
     }
 

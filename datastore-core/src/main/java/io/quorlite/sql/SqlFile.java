@@ -1,6 +1,6 @@
 package io.quorlite.sql;
-import io.quorlite.jdbc.session.LargeStack;
 
+import io.quorlite.jdbc.session.LargeStack;
 import io.quorlite.sqlite.DatabaseCopies;
 import io.quorlite.sqlite.Pace;
 import io.quorlite.sqlite.StorageException;
@@ -31,10 +31,10 @@ public final class SqlFile {
      * @throws io.quorlite.sqlite.CorruptDatabaseException if it is not sound, or no database of a member's
      */
     public static long verify(Path file, Pace pace) throws IOException {
- return LargeStack.call(() -> verifyHere(file, pace));
- }
+        return LargeStack.call(() -> verifyHere(file, pace));
+    }
 
- private static long verifyHere(Path file, Pace pace) {
+    private static long verifyHere(Path file, Pace pace) {
         Circumstances circumstances = new Circumstances();
         circumstances.ofQuery(0, SeededNumbers.ofQuery(0, 0));
         try (Connection connection = DatabaseCopies.open(file, pace);
@@ -58,10 +58,10 @@ public final class SqlFile {
      * @return how many rounds it has had
      */
     public static long detach(Path copy) throws IOException {
- return LargeStack.call(() -> detachHere(copy));
- }
+        return LargeStack.call(() -> detachHere(copy));
+    }
 
- private static long detachHere(Path copy) throws IOException {
+    private static long detachHere(Path copy) throws IOException {
         long rounds;
         try (Connection connection = DatabaseCopies.openForChange(copy)) {
             RoundTable table = new RoundTable(connection);

@@ -1,10 +1,10 @@
 package io.quorlite.sql;
-import java.util.Objects;
-import org.sqlite.core.Codes;
 
 import java.sql.SQLException;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.Function;
+import org.sqlite.core.Codes;
 
 /** A function of SQL that is written in Java. SQLite calls it on the thread that runs the statement. */
 final class SqlFunction extends Function {
@@ -49,11 +49,11 @@ final class SqlFunction extends Function {
     }
 
     /** Returns the argument as SQLite converts it to text; null for NULL. */
- @Nullable String text(int argument) throws SQLException {
- return value_type(argument) == Codes.SQLITE_NULL ? null : Objects.requireNonNullElse(value_text(argument), "");
- }
+    @Nullable String text(int argument) throws SQLException {
+        return value_type(argument) == Codes.SQLITE_NULL ? null : Objects.requireNonNullElse(value_text(argument), "");
+    }
 
- /** As SQLite makes an integer of it. */
+    /** As SQLite makes an integer of it. */
     long number(int argument) throws SQLException {
         return value_long(argument);
     }

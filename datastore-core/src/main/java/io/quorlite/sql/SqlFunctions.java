@@ -1,9 +1,9 @@
 package io.quorlite.sql;
-import java.util.List;
-import io.quorlite.command.SqlStatement;
 
+import io.quorlite.command.SqlStatement;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Locale;
 import java.util.UUID;
 import java.util.function.DoubleBinaryOperator;
@@ -19,16 +19,16 @@ final class SqlFunctions implements AutoCloseable {
     static final int BLOB_BYTES_MAX = 16 << 20;
 
     /** Of a text on its way from a function to SQLite. */
- private static final int COPIES = 3;
+    private static final int COPIES = 3;
 
- private static final int ANY_NUMBER = -1;
+    private static final int ANY_NUMBER = -1;
     private static final int PLAIN = 0;
 
- /**
- * The driver adds this flag to {@code SQLITE_UTF16}, which makes {@code SQLITE_ANY}. SQLite would otherwise prefer the driver's own UTF-8 function
- * of the same name.
- */
- private static final int ALL_ENCODINGS = 1;
+    /**
+     * The driver adds this flag to {@code SQLITE_UTF16}, which makes {@code SQLITE_ANY}. SQLite would otherwise prefer the driver's own UTF-8 function
+     * of the same name.
+     */
+    private static final int ALL_ENCODINGS = 1;
 
     private final Circumstances circumstances;
     private final PlainSqlite sqlite;
@@ -44,7 +44,7 @@ final class SqlFunctions implements AutoCloseable {
         functions.addChance(connection);
         functions.addTime(connection);
         functions.addMath(connection);
- functions.addExtensions(connection);
+        functions.addExtensions(connection);
         return functions;
     }
 
@@ -75,7 +75,12 @@ final class SqlFunctions implements AutoCloseable {
     /** Replaces the JDBC driver's extension functions that can crash the process. */
     private void addExtensions(Connection connection) throws SQLException {
         for (OrderStatistic.Kind kind : OrderStatistic.Kind.values()) {
-            Function.create(connection, kind.name().toLowerCase(Locale.ROOT), new OrderStatistic(kind, sqlite, circumstances), 1, ALL_ENCODINGS);
+            Function.create(
+                    connection,
+                    kind.name().toLowerCase(Locale.ROOT),
+                    new OrderStatistic(kind, sqlite, circumstances),
+                    1,
+                    ALL_ENCODINGS);
         }
         for (String name : List.of("replicate", "padl", "padr", "padc")) {
             add(connection, name, 2, ALL_ENCODINGS, call -> lengthened(name, call));
@@ -97,14 +102,18 @@ final class SqlFunctions implements AutoCloseable {
         boolean repeats = name.equals("replicate");
         long bytes = SqlStatement.textBytes(value);
         long added = repeats ? 0 : Math.max(0, count - value.codePointCount(0, value.length()));
-        if (repeats ? bytes > 0 && count > SqlWriter.VALUE_BYTES_MAX / bytes : added > SqlWriter.VALUE_BYTES_MAX - bytes) {
+        if (repeats
+                ? bytes > 0 && count > SqlWriter.VALUE_BYTES_MAX / bytes
+                : added > SqlWriter.VALUE_BYTES_MAX - bytes) {
             throw new SqlFailure(SqlFailure.Kind.TOO_LARGE, SqliteError.TOO_BIG);
         }
         long heapBytes = COPIES * (repeats ? bytes * count : bytes + added);
- circumstances.charge(heapBytes);
- circumstances.release(heapBytes); // garbage as soon as SQLite has its copy
- if (repeats) {
-            return value.isEmpty() ? "" : value.repeat((int) (end < 0 ? count : Math.min(count, 1))); // a C string ends at its first NUL
+        circumstances.charge(heapBytes);
+        circumstances.release(heapBytes); // garbage as soon as SQLite has its copy
+        if (repeats) {
+            return value.isEmpty()
+                    ? ""
+                    : value.repeat((int) (end < 0 ? count : Math.min(count, 1))); // a C string ends at its first NUL
         }
         int left = (int) (name.equals("padl") ? added : name.equals("padc") ? added / 2 : 0);
         return " ".repeat(left) + value + " ".repeat((int) added - left);

@@ -10,10 +10,10 @@ import java.util.Collection;
 public final class SqlQuota {
     private static final long TEMP_BYTES_MIN = 16 << 20;
 
- /** Leaves room to add to it without an overflow. */
- private static final long TEMP_BYTES_MAX = Long.MAX_VALUE / 2;
+    /** Leaves room to add to it without an overflow. */
+    private static final long TEMP_BYTES_MAX = Long.MAX_VALUE / 2;
 
- private final Collection<SqlDatabase> databases;
+    private final Collection<SqlDatabase> databases;
     private volatile long bytes; // 0 for none
 
     /** @param databases those that there are, at any time */
@@ -52,12 +52,14 @@ public final class SqlQuota {
     }
 
     /** Returns how much all temporary files may take: no more than the quota, and no more than remains free on the disk. */
- long tempBytesMax(LogRoom room) {
- long quota = bytes;
- return Math.max(TEMP_BYTES_MIN, Math.min(quota == 0 ? TEMP_BYTES_MAX : quota, Math.min(TEMP_BYTES_MAX, room.freeBytes())));
- }
+    long tempBytesMax(LogRoom room) {
+        long quota = bytes;
+        return Math.max(
+                TEMP_BYTES_MIN,
+                Math.min(quota == 0 ? TEMP_BYTES_MAX : quota, Math.min(TEMP_BYTES_MAX, room.freeBytes())));
+    }
 
- WriteRefusal refusal() {
+    WriteRefusal refusal() {
         return new WriteRefusal(
                 "the SQL databases have reached their quota of " + bytes
                         + " bytes: delete rows, which makes room in the"

@@ -1,13 +1,13 @@
 package io.quorlite.sql;
-import java.util.Objects;
-import io.quorlite.jdbc.session.LargeStack;
 
 import io.quorlite.command.SqlStatement.Memory;
 import io.quorlite.command.SqlValue;
 import io.quorlite.jdbc.session.Description;
+import io.quorlite.jdbc.session.LargeStack;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.Function;
@@ -28,8 +28,8 @@ final class SqlReader implements Transcript.Answering, AutoCloseable {
     private final StatementClassifier classifier;
     private final PreparedStatements statements;
     private final RoundTable position;
- private final StackGuard stack;
- private final StatementLimits limits;
+    private final StackGuard stack;
+    private final StatementLimits limits;
     private final PreparedStatement begin;
     private final PreparedStatement rollback;
     private boolean begun;
@@ -60,9 +60,9 @@ final class SqlReader implements Transcript.Answering, AutoCloseable {
         classifier = new StatementClassifier(connection);
         statements = new PreparedStatements(connection);
         position = new RoundTable(connection);
- stack = new StackGuard(connection);
- limits = new StatementLimits(connection);
- circumstances.limitBy(limits);
+        stack = new StackGuard(connection);
+        limits = new StatementLimits(connection);
+        circumstances.limitBy(limits);
         begin = connection.prepareStatement("BEGIN");
         rollback = connection.prepareStatement("ROLLBACK");
     }
@@ -70,19 +70,28 @@ final class SqlReader implements Transcript.Answering, AutoCloseable {
     /** What it says of queries stays true; whatever else it says here depends on a schema that may change. */
     @Override
     public StatementTraits traits(String sql) throws SqlFailure {
-        return classifier.isKnown(sql) ? classifier.traits(sql) : onSafeStack(sql, () -> classify(sql)); }
+        return classifier.isKnown(sql) ? classifier.traits(sql) : onSafeStack(sql, () -> classify(sql));
+    }
 
- /** Preparing a statement can take much memory, too. */
- private StatementTraits classify(String sql) throws SqlFailure {
- try {
- limits.begin(SqlWriter.VALUE_BYTES_MAX);
- try { return classifier.traits(sql); } finally { limits.end(); }
- } catch (SqlFailure e) {
- throw Objects.requireNonNullElse(limits.explain(new SqliteError(e.code(), e.getMessage())), e);
- } catch (SQLException e) { throw SqliteError.of(e).failure(); }
- }
+    /** Preparing a statement can take much memory, too. */
+    private StatementTraits classify(String sql) throws SqlFailure {
+        try {
+            limits.begin(SqlWriter.VALUE_BYTES_MAX);
+            try {
+                return classifier.traits(sql);
+            } finally {
+                limits.end();
+            }
+        } catch (SqlFailure e) {
+            throw Objects.requireNonNullElse(limits.explain(new SqliteError(e.code(), e.getMessage())), e);
+        } catch (SQLException e) {
+            throw SqliteError.of(e).failure();
+        }
+    }
 
- StatementLimits limits() { return limits; }
+    StatementLimits limits() {
+        return limits;
+    }
 
     /** Runs a task that prepares or runs {@code sql} on a stack that is large enough for it. */
     <T> T onSafeStack(String sql, LargeStack.Task<T, SqlFailure> task) throws SqlFailure {
@@ -105,18 +114,20 @@ final class SqlReader implements Transcript.Answering, AutoCloseable {
      * costs SQLite several times what it takes to find a row.
      */
     void see(Changes changes) throws SqlFailure {
-        if (state != Changes.UNKNOWN && state == changes.state() && (stack.isCurrent() || LargeStack.isCurrent())) { return; }
+        if (state != Changes.UNKNOWN && state == changes.state() && (stack.isCurrent() || LargeStack.isCurrent())) {
+            return;
+        }
         end();
         long stateBefore = changes.state();
         long schemaBefore = changes.schema();
         try {
             step(begin);
             begun = true;
- if (LargeStack.isCurrent()) {
- stack.invalidate();
- } else {
- stack.refresh();
- }
+            if (LargeStack.isCurrent()) {
+                stack.invalidate();
+            } else {
+                stack.refresh();
+            }
             sequence = position.read().sequence(); // SQLite fixes the state when it is first asked for something
         } catch (SQLException e) {
             throw SqliteError.of(e).failure();
@@ -175,13 +186,19 @@ final class SqlReader implements Transcript.Answering, AutoCloseable {
      * @return null where it gives no rows
      */
     @Nullable SqlRows query(StatementTraits traits, List<SqlValue> parameters, long nowMillis, int ordinal) throws SqlFailure {
- return onSafeStack(traits.sql(), () -> Optional.ofNullable(beginQuery(traits, parameters, nowMillis, ordinal))).orElse(null);
- }
+        return onSafeStack(traits.sql(), () -> Optional.ofNullable(beginQuery(traits, parameters, nowMillis, ordinal)))
+                .orElse(null);
+    }
 
- private @Nullable SqlRows beginQuery(StatementTraits traits, List<SqlValue> parameters, long nowMillis, int ordinal) throws SqlFailure {
- statements.requireParameters(traits, parameters); SeededNumbers numbers = SeededNumbers.ofQuery(seed, ordinal);
-        Optional<PreparedStatements.Open> query =
-                run(traits, nowMillis, numbers, () -> Optional.ofNullable(statements.open(traits.sql(), parameters, limits.account()::charge)));
+    private @Nullable SqlRows beginQuery(StatementTraits traits, List<SqlValue> parameters, long nowMillis, int ordinal)
+            throws SqlFailure {
+        statements.requireParameters(traits, parameters);
+        SeededNumbers numbers = SeededNumbers.ofQuery(seed, ordinal);
+        Optional<PreparedStatements.Open> query = run(
+                traits,
+                nowMillis,
+                numbers,
+                () -> Optional.ofNullable(statements.open(traits.sql(), parameters, limits.account()::charge)));
         if (query.isEmpty()) {
             return null;
         }
@@ -200,10 +217,15 @@ final class SqlReader implements Transcript.Answering, AutoCloseable {
         circumstances.ofQuery(nowMillis, numbers);
         setRunning(true);
         try {
- limits.begin(traits.valueBytesMax());
- try { return query.run(); } finally { limits.end(); }
- } catch (SessionMemory.LimitException e) { throw e.failure();
- } catch (SQLException e) {
+            limits.begin(traits.valueBytesMax());
+            try {
+                return query.run();
+            } finally {
+                limits.end();
+            }
+        } catch (SessionMemory.LimitException e) {
+            throw e.failure();
+        } catch (SQLException e) {
             state = Changes.UNKNOWN; // SQLite may have ended the transaction
             throw failure(SqliteError.of(e));
         } finally {
@@ -217,15 +239,19 @@ final class SqlReader implements Transcript.Answering, AutoCloseable {
      * @param ordinal of the question in its transaction
      */
     @Override
-    public SqlResult execute(StatementTraits traits, List<SqlValue> parameters, long nowMillis, int ordinal) throws SqlFailure {
- return onSafeStack(traits.sql(), () -> readWhole(traits, parameters, nowMillis, ordinal));
- }
+    public SqlResult execute(StatementTraits traits, List<SqlValue> parameters, long nowMillis, int ordinal)
+            throws SqlFailure {
+        return onSafeStack(traits.sql(), () -> readWhole(traits, parameters, nowMillis, ordinal));
+    }
 
- private SqlResult readWhole(StatementTraits traits, List<SqlValue> parameters, long nowMillis, int ordinal) throws SqlFailure {
- statements.requireParameters(traits, parameters); if (traits.role() == StatementTraits.Role.SAVEPOINT) {
+    private SqlResult readWhole(StatementTraits traits, List<SqlValue> parameters, long nowMillis, int ordinal)
+            throws SqlFailure {
+        statements.requireParameters(traits, parameters);
+        if (traits.role() == StatementTraits.Role.SAVEPOINT) {
             state = Changes.UNKNOWN; // it is this client's alone
         }
-        Answers.Kept answers = new Answers.Kept(limits.account()); run(traits, nowMillis, SeededNumbers.ofQuery(seed, ordinal), () -> {
+        Answers.Kept answers = new Answers.Kept(limits.account());
+        run(traits, nowMillis, SeededNumbers.ofQuery(seed, ordinal), () -> {
             statements.run(traits.sql(), parameters, answers);
             return true;
         });
@@ -236,8 +262,8 @@ final class SqlReader implements Transcript.Answering, AutoCloseable {
     }
 
     private SqlFailure failure(SqliteError error) {
- SqlFailure limit = limits.explain(error);
- return limit != null ? limit : error.isInterrupt() ? SqlFailure.cancelled() : error.failure();
+        SqlFailure limit = limits.explain(error);
+        return limit != null ? limit : error.isInterrupt() ? SqlFailure.cancelled() : error.failure();
     }
 
     private void setRunning(boolean now) {

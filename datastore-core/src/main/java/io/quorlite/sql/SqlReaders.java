@@ -1,7 +1,6 @@
 package io.quorlite.sql;
-import java.util.function.LongSupplier;
-import io.quorlite.jdbc.session.LargeStack;
 
+import io.quorlite.jdbc.session.LargeStack;
 import io.quorlite.sqlite.ReadConnection;
 import io.quorlite.sqlite.SqliteDatabase;
 import io.quorlite.sqlite.StorageException;
@@ -14,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,7 +31,7 @@ final class SqlReaders implements AutoCloseable {
 
     private final SqliteDatabase<SqlReader> database;
     private final LongSupplier tempBytesMax;
- private final Changes changes = new Changes();
+    private final Changes changes = new Changes();
     private final Semaphore free = new Semaphore(MAX, true);
     private final Semaphore large = new Semaphore(LARGE_MAX);
     private final ArrayDeque<ReadConnection<SqlReader>> kept = new ArrayDeque<>(); // guards what follows, too
@@ -39,8 +39,8 @@ final class SqlReaders implements AutoCloseable {
     private boolean closed;
 
     /** @param tempBytesMax see {@link StatementLimits#limitTempFiles} */
- SqlReaders(SqliteDatabase<SqlReader> database, LongSupplier tempBytesMax) {
- this.tempBytesMax = tempBytesMax;
+    SqlReaders(SqliteDatabase<SqlReader> database, LongSupplier tempBytesMax) {
+        this.tempBytesMax = tempBytesMax;
         this.database = database;
     }
 
@@ -112,7 +112,7 @@ final class SqlReaders implements AutoCloseable {
             }
         }
         opened.reader().limits().limitTempFiles(tempBytesMax);
- synchronized (kept) {
+        synchronized (kept) {
             lent.add(opened);
         }
         return opened;
@@ -169,10 +169,10 @@ final class SqlReaders implements AutoCloseable {
     }
 
     private static void close(ReadConnection<SqlReader> connection) {
- LargeStack.run(() -> closeHere(connection));
- }
+        LargeStack.run(() -> closeHere(connection));
+    }
 
- private static void closeHere(ReadConnection<SqlReader> connection) {
+    private static void closeHere(ReadConnection<SqlReader> connection) {
         try {
             connection.reader().close();
         } catch (SQLException e) {

@@ -1,8 +1,8 @@
 package io.quorlite.sql;
-import io.quorlite.jdbc.session.LargeStack;
 
 import io.quorlite.command.SqlRound;
 import io.quorlite.command.SqlTransaction;
+import io.quorlite.jdbc.session.LargeStack;
 import io.quorlite.sqlite.Checkpointer;
 import io.quorlite.sqlite.DatabasePages;
 import io.quorlite.sqlite.ReadConnection;
@@ -148,10 +148,10 @@ final class SqlReplica implements AutoCloseable {
      * @throws DivergedException if it did something else here than on its leader; nothing is kept of it
      */
     Met meet(SqlRound round, long index, long term) throws DivergedException {
- return LargeStack.call(() -> apply(round, index, term));
- }
+        return LargeStack.call(() -> apply(round, index, term));
+    }
 
- private Met apply(SqlRound round, long index, long term) throws DivergedException {
+    private Met apply(SqlRound round, long index, long term) throws DivergedException {
         refused = null;
         if (!follows(round)) {
             return Met.STALE;
@@ -235,9 +235,10 @@ final class SqlReplica implements AutoCloseable {
         SqliteError refused = null;
         try {
             try {
- writer.write(reached);
- long bytes = writer.bytes(); // now: afterwards it would take a transaction of its own
- writer.commit(); length.accept(bytes);
+                writer.write(reached);
+                long bytes = writer.bytes(); // now: afterwards it would take a transaction of its own
+                writer.commit();
+                length.accept(bytes);
             } catch (SQLException e) {
                 refused = SqliteError.of(e);
                 if (refused.isMachines()) {

@@ -33,7 +33,7 @@ final class SqlSession implements AutoCloseable {
     private final LongSupplier seeds;
 
     private SessionMemory.Account account = SessionMemory.unlimited();
- private final ClientPace pace = new ClientPace();
+    private final ClientPace pace = new ClientPace();
     private Memory memory = new Memory(0, 0);
     private @Nullable Transcript transcript; // of the transaction that is open
     private @Nullable Savepoints savepoints; // where it did not begin by BEGIN
@@ -41,7 +41,7 @@ final class SqlSession implements AutoCloseable {
     private boolean readOnly;
     private boolean withoutKeys;
     private boolean whole;
- private String chargedSql = ""; // a batch holds its SQL string once
+    private String chargedSql = ""; // a batch holds its SQL string once
     private @Nullable ReadConnection<SqlReader> snapshot; // of the transaction that is open
     private final List<UnreadRows> unread = new ArrayList<>(); // on the snapshot
     private int queries; // of transactions that only read: each draws numbers of its own
@@ -69,12 +69,16 @@ final class SqlSession implements AutoCloseable {
     }
 
     /** Sets the account that statements are charged to. The caller settles it after each call. */
- void setAccount(SessionMemory.Account charged) { account = charged; }
+    void setAccount(SessionMemory.Account charged) {
+        account = charged;
+    }
 
- /** Returns about how much heap the open transaction takes. */
- long heldBytes() { return transcript == null ? 0 : transcript.heldBytes(); }
+    /** Returns about how much heap the open transaction takes. */
+    long heldBytes() {
+        return transcript == null ? 0 : transcript.heldBytes();
+    }
 
- boolean inTransaction() {
+    boolean inTransaction() {
         return transcript != null;
     }
 
@@ -177,8 +181,10 @@ final class SqlSession implements AutoCloseable {
         if (open == null) {
             return verb.equals("SAVEPOINT") ? beginWith(sql, parameterSets) : single(sql, verb, parameterSets);
         }
-        if (!readOnly && !SAVEPOINT.contains(verb)) { chargeStatement(sql, parameterSets); }
- List<SqlResult> results = run(open, sql, verb, parameterSets);
+        if (!readOnly && !SAVEPOINT.contains(verb)) {
+            chargeStatement(sql, parameterSets);
+        }
+        List<SqlResult> results = run(open, sql, verb, parameterSets);
         if (savepoints != null && SAVEPOINT.contains(verb) && savepoints.end(verb, sql)) {
             commit();
         }
@@ -186,14 +192,22 @@ final class SqlSession implements AutoCloseable {
     }
 
     /** A transaction that may write remembers its statements, in order to replay them. */
- private void chargeStatement(String sql, List<List<SqlValue>> parameterSets) throws SqlFailure {
- long bytes = sql.equals(chargedSql) ? 0 : sql.length();
- for (List<SqlValue> parameters : parameterSets) { for (SqlValue parameter : parameters) { bytes += parameter.bytes(); } }
- try { account.charge(bytes); } catch (SessionMemory.LimitException e) { throw e.failure(); }
- chargedSql = sql;
- }
+    private void chargeStatement(String sql, List<List<SqlValue>> parameterSets) throws SqlFailure {
+        long bytes = sql.equals(chargedSql) ? 0 : sql.length();
+        for (List<SqlValue> parameters : parameterSets) {
+            for (SqlValue parameter : parameters) {
+                bytes += parameter.bytes();
+            }
+        }
+        try {
+            account.charge(bytes);
+        } catch (SessionMemory.LimitException e) {
+            throw e.failure();
+        }
+        chargedSql = sql;
+    }
 
- private static boolean mayRead(String verb) {
+    private static boolean mayRead(String verb) {
         return verb.isEmpty() || READING.contains(verb);
     }
 
@@ -312,7 +326,7 @@ final class SqlSession implements AutoCloseable {
     private ReadConnection<SqlReader> take(Transcript asking) throws SqlFailure {
         ReadConnection<SqlReader> taken = readers.take();
         taken.reader().lendTo(asking.seed(), asking.memory());
- taken.reader().limits().setAccount(account);
+        taken.reader().limits().setAccount(account);
         ask(taken.reader());
         return taken;
     }
@@ -470,7 +484,7 @@ final class SqlSession implements AutoCloseable {
     private void forget() throws SqlFailure {
         transcript = null;
         savepoints = null;
- chargedSql = "";
+        chargedSql = "";
         turn = null;
         endSnapshot();
     }

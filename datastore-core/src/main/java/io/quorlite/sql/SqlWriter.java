@@ -49,8 +49,8 @@ final class SqlWriter implements AutoCloseable {
     private final StatementClassifier classifier;
     private final PreparedStatements statements;
     private final RoundTable position;
- private final StackGuard stack;
- private final StatementLimits limits;
+    private final StackGuard stack;
+    private final StatementLimits limits;
     private final PreparedStatement lastRowid;
     private final PreparedStatement pages;
     private final long pageBytes;
@@ -79,9 +79,9 @@ final class SqlWriter implements AutoCloseable {
         classifier = new StatementClassifier(connection);
         statements = new PreparedStatements(connection);
         position = new RoundTable(connection);
- stack = new StackGuard(connection);
- limits = new StatementLimits(connection);
- circumstances.limitBy(limits);
+        stack = new StackGuard(connection);
+        limits = new StatementLimits(connection);
+        circumstances.limitBy(limits);
         lastRowid = connection.prepareStatement("SELECT last_insert_rowid()");
         pages = connection.prepareStatement("PRAGMA page_count");
         pageBytes = SqliteDatabase.number(connection, "PRAGMA page_size");
@@ -112,11 +112,15 @@ final class SqlWriter implements AutoCloseable {
         return classifier.traits(sql);
     }
 
-    StatementLimits limits() { return limits; }
+    StatementLimits limits() {
+        return limits;
+    }
 
- StackGuard stack() { return stack; }
+    StackGuard stack() {
+        return stack;
+    }
 
- Circumstances circumstances() {
+    Circumstances circumstances() {
         return circumstances;
     }
 
@@ -191,7 +195,7 @@ final class SqlWriter implements AutoCloseable {
         schemaChanges = true;
         deferredKeys = null;
         classifier.schemaChanged();
- stack.invalidate();
+        stack.invalidate();
     }
 
     /** Runs one statement with one set of parameters, to its end. */

@@ -15,17 +15,17 @@ record SqliteError(int code, String message) {
     private static final int CORRUPT_VIRTUAL_TABLE = 267;
 
     /** SQLite's message for {@code SQLITE_TOOBIG}. A function written in Java can set an error's message, but not its code. */
- static final String TOO_BIG = "string or blob too big";
+    static final String TOO_BIG = "string or blob too big";
 
- static SqliteError of(SQLException e) {
+    static SqliteError of(SQLException e) {
         SQLiteErrorCode code =
                 e instanceof SQLiteException sqlite ? sqlite.getResultCode() : SQLiteErrorCode.SQLITE_ERROR;
         String message = String.valueOf(e.getMessage());
         String wrapping = code + " (";
         boolean wrapped = message.startsWith(wrapping) && message.endsWith(")");
         String own = wrapped ? message.substring(wrapping.length(), message.length() - 1) : message;
- boolean tooBig = code == SQLiteErrorCode.SQLITE_ERROR && own.equals(TOO_BIG);
- return new SqliteError(tooBig ? SQLiteErrorCode.SQLITE_TOOBIG.code : code.code, own);
+        boolean tooBig = code == SQLiteErrorCode.SQLITE_ERROR && own.equals(TOO_BIG);
+        return new SqliteError(tooBig ? SQLiteErrorCode.SQLITE_TOOBIG.code : code.code, own);
     }
 
     SqlFailure failure() {

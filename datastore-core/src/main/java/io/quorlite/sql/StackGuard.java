@@ -31,7 +31,8 @@ final class StackGuard {
 
     private static final int CACHED_MAX = 256;
     private static final int CACHED_LENGTH_MAX = 16 << 10;
-    private static final Set<String> PLAIN_VERBS = Set.of("SELECT", "VALUES", "WITH", "INSERT", "REPLACE", "UPDATE", "DELETE", "SAVEPOINT", "RELEASE", "ROLLBACK");
+    private static final Set<String> PLAIN_VERBS = Set.of(
+            "SELECT", "VALUES", "WITH", "INSERT", "REPLACE", "UPDATE", "DELETE", "SAVEPOINT", "RELEASE", "ROLLBACK");
     private static final long UNKNOWN = Long.MIN_VALUE;
 
     private final Connection connection;
@@ -48,9 +49,13 @@ final class StackGuard {
     }
 
     /** Treats every statement as deep until the next {@link #refresh}: the schema may have changed, or SQLite may have to parse it again. */
-    void invalidate() { current = false; }
+    void invalidate() {
+        current = false;
+    }
 
-    boolean isCurrent() { return current; }
+    boolean isCurrent() {
+        return current;
+    }
 
     /** Loads the schema if necessary. The connection must have no uncommitted schema change, because a rollback reuses its version number. */
     void refresh() throws SQLException {
@@ -68,7 +73,9 @@ final class StackGuard {
             learn(LargeStack.call(() -> SchemaObject.readAll(connection)));
             version = found;
         } else if (!current) {
-            LargeStack.run(() -> connection.prepareStatement("SELECT 1 FROM " + RoundTable.NAME).close());
+            LargeStack.run(() -> connection
+                    .prepareStatement("SELECT 1 FROM " + RoundTable.NAME)
+                    .close());
         }
         current = true;
     }
@@ -105,7 +112,9 @@ final class StackGuard {
         if (known == null) {
             List<String> verb = SqlTokens.first(sql, 1);
             Nesting nesting = Nesting.of(sql);
-            known = !verb.isEmpty() && PLAIN_VERBS.contains(verb.get(0).toUpperCase(Locale.ROOT)) && isShallow(nesting)
+            known = !verb.isEmpty()
+                    && PLAIN_VERBS.contains(verb.get(0).toUpperCase(Locale.ROOT))
+                    && isShallow(nesting)
                     && Collections.disjoint(deepToRead, nesting.names())
                     && (!nesting.writes() || Collections.disjoint(deepToWrite, nesting.names()));
             if (shallow.size() >= CACHED_MAX) {
@@ -123,7 +132,10 @@ final class StackGuard {
     /** Rejects a client's statement that could overflow even a large stack, by itself or as part of the schema. */
     static void refuseTooDeep(Connection connection, String sql) throws SQLException, SqlFailure {
         List<String> words = SqlTokens.first(sql, 2);
-        boolean growsSchema = words.size() == 2 && (words.get(0).equalsIgnoreCase("ALTER") || words.get(0).equalsIgnoreCase("CREATE") && words.get(1).equalsIgnoreCase("VIEW"));
+        boolean growsSchema = words.size() == 2
+                && (words.get(0).equalsIgnoreCase("ALTER")
+                        || words.get(0).equalsIgnoreCase("CREATE")
+                                && words.get(1).equalsIgnoreCase("VIEW"));
         if (!growsSchema && sql.length() <= STATEMENT_LEVELS_MAX) {
             return; // a level takes at least one character
         }
@@ -152,6 +164,9 @@ final class StackGuard {
     }
 
     private static SqlFailure tooDeep(String what, int levels, int limit, String remedy) {
-        return new SqlFailure(SqlFailure.Kind.TOO_LARGE, what + " may nest expressions and subqueries " + levels + " levels deep, and the limit is " + limit + "; " + remedy);
+        return new SqlFailure(
+                SqlFailure.Kind.TOO_LARGE,
+                what + " may nest expressions and subqueries " + levels + " levels deep, and the limit is " + limit
+                        + "; " + remedy);
     }
 }

@@ -22,11 +22,11 @@ final class StatementClassifier {
     static final String VACUUM = "PRAGMA incremental_vacuum";
 
     /** Divided among the values that a statement computes at once, down to {@link #VALUE_BYTES_MIN} each. */
- private static final int COMPUTED_BYTES_MAX = 512 << 20;
+    private static final int COMPUTED_BYTES_MAX = 512 << 20;
 
- private static final int VALUE_BYTES_MIN = 256 << 10;
+    private static final int VALUE_BYTES_MIN = 256 << 10;
 
- private static final int TEXTS_MAX = 256;
+    private static final int TEXTS_MAX = 256;
     private static final int TEXT_LENGTH_MAX = 16 << 10;
 
     private static final Set<String> ROW_VERBS = Set.of("INSERT", "REPLACE", "UPDATE", "DELETE", "WITH");
@@ -62,7 +62,9 @@ final class StatementClassifier {
     }
 
     /** Returns whether {@link #traits} can answer without SQLite. */
-    boolean isKnown(String sql) { return known.containsKey(sql); }
+    boolean isKnown(String sql) {
+        return known.containsKey(sql);
+    }
 
     /** Statements may mean something else now. */
     void schemaChanged() {
@@ -94,8 +96,8 @@ final class StatementClassifier {
             return StatementTraits.of(Role.ANALYZE_ALL, sql);
         }
         try {
- StackGuard.refuseTooDeep(connection, sql);
- Pragma pragma = Pragma.of(sql);
+            StackGuard.refuseTooDeep(connection, sql);
+            Pragma pragma = Pragma.of(sql);
             if (pragma != null) {
                 return classified(sql, pragma);
             }
@@ -105,12 +107,12 @@ final class StatementClassifier {
             String verb = words.get(0).toUpperCase(Locale.ROOT);
             StatementTraits traits = classified(sql, verb, Program.of(connection, sql));
             if (traits.changesSchema()) {
- ShadowTables.refuseChange(connection, sql);
- }
- if (traits.writesVirtualTable()) {
- ShadowTables.refuseAttachments(connection);
- }
- return traits.role() == Role.QUERY ? withoutOwnNames(sql, traits) : traits;
+                ShadowTables.refuseChange(connection, sql);
+            }
+            if (traits.writesVirtualTable()) {
+                ShadowTables.refuseAttachments(connection);
+            }
+            return traits.role() == Role.QUERY ? withoutOwnNames(sql, traits) : traits;
         } catch (SQLException e) {
             throw SqliteError.of(e).failure();
         }
@@ -141,7 +143,17 @@ final class StatementClassifier {
                 StatementTraits.of(Role.QUERY, pragma.argument() == null ? OwnNames.hidden(sql, pragma.name()) : sql);
             case WRITE ->
                 new StatementTraits(
-                        Role.WRITE, sql, false, 0, false, Rowid.STAYS, false, false, pragma.defersConstraints(), false, SqlWriter.VALUE_BYTES_MAX);
+                        Role.WRITE,
+                        sql,
+                        false,
+                        0,
+                        false,
+                        Rowid.STAYS,
+                        false,
+                        false,
+                        pragma.defersConstraints(),
+                        false,
+                        SqlWriter.VALUE_BYTES_MAX);
             case NOTHING -> StatementTraits.of(Role.NOTHING, sql);
             case SETTING -> {
                 String question = "PRAGMA " + pragma.name();
@@ -183,8 +195,8 @@ final class StatementClassifier {
             throw SqlFailure.refused("temporary tables live on one connection; use a table, or WITH");
         }
         String savepoint = program.savepoint();
- if (savepoint != null) {
- OwnNames.refuseName(savepoint);
+        if (savepoint != null) {
+            OwnNames.refuseName(savepoint);
             return StatementTraits.of(Role.SAVEPOINT, sql);
         }
         if (program.writes()) {
@@ -200,7 +212,13 @@ final class StatementClassifier {
                 program.maySetRowid() ? Rowid.DEPENDS : program.setsRowid() ? Rowid.SET : Rowid.STAYS,
                 program.mayFail(),
                 program.changesSchema(),
-                program.changesSchema() && sql.toUpperCase(Locale.ROOT).contains("DEFERRED"), program.writesVirtualTable(), Math.max(VALUE_BYTES_MIN, Math.min(SqlWriter.VALUE_BYTES_MAX, COMPUTED_BYTES_MAX / Math.max(1, program.computedValues()))));
+                program.changesSchema() && sql.toUpperCase(Locale.ROOT).contains("DEFERRED"),
+                program.writesVirtualTable(),
+                Math.max(
+                        VALUE_BYTES_MIN,
+                        Math.min(
+                                SqlWriter.VALUE_BYTES_MAX,
+                                COMPUTED_BYTES_MAX / Math.max(1, program.computedValues()))));
     }
 
     private static void refuse(Program program) throws SqlFailure {

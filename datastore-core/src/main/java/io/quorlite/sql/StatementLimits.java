@@ -30,16 +30,26 @@ final class StatementLimits {
         final ProcessUsage.Task task = ProcessUsage.currentTask();
     }
 
-    StatementLimits(SQLiteConnection connection) { this.connection = connection; }
+    StatementLimits(SQLiteConnection connection) {
+        this.connection = connection;
+    }
 
-    void setAccount(SessionMemory.Account charged) { account = charged; }
+    void setAccount(SessionMemory.Account charged) {
+        account = charged;
+    }
 
-    SessionMemory.Account account() { return account; }
+    SessionMemory.Account account() {
+        return account;
+    }
 
     /** Sets the size of all temporary files of the process above which this connection's statements may not write. */
-    void limitTempFiles(LongSupplier bytesMax) { tempBytesMax = bytesMax; }
+    void limitTempFiles(LongSupplier bytesMax) {
+        tempBytesMax = bytesMax;
+    }
 
-    long tempBytesMax() { return tempBytesMax.getAsLong(); }
+    long tempBytesMax() {
+        return tempBytesMax.getAsLong();
+    }
 
     /** @param valueBytes see {@link StatementTraits#valueBytesMax} */
     void begin(int valueBytes) throws SQLException {
@@ -95,12 +105,19 @@ final class StatementLimits {
         if (failure != null || error.code() != SQLiteErrorCode.SQLITE_TOOBIG.code) {
             return failure;
         }
-        return valueBytesMax == SqlWriter.VALUE_BYTES_MAX ? error.failure()
-                : SqlFailure.ofStatement(error.code(), error.message() + ": this statement computes so many values at once that each value and row is limited to " + valueBytesMax + " bytes; split it");
+        return valueBytesMax == SqlWriter.VALUE_BYTES_MAX
+                ? error.failure()
+                : SqlFailure.ofStatement(
+                        error.code(),
+                        error.message()
+                                + ": this statement computes so many values at once that each value and row is limited to "
+                                + valueBytesMax + " bytes; split it");
     }
 
     /** Returns the running statement; null if there is none. */
-    synchronized @Nullable Run current() { return run; }
+    synchronized @Nullable Run current() {
+        return run;
+    }
 
     /** Returns true, and counts as not watched, if no statement has run since the previous call. */
     synchronized boolean unwatchIfIdle() {

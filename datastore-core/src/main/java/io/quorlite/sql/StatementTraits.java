@@ -24,7 +24,9 @@ record StatementTraits(
         Rowid rowid,
         boolean mayFailHalfway,
         boolean changesSchema,
-        boolean defersConstraints, boolean writesVirtualTable, int valueBytesMax) {
+        boolean defersConstraints,
+        boolean writesVirtualTable,
+        int valueBytesMax) {
     /** What becomes of it. */
     enum Role {
         QUERY,
@@ -49,13 +51,24 @@ record StatementTraits(
     }
 
     static StatementTraits of(Role role, String sql) {
-        return new StatementTraits(role, sql, false, 0, false, Rowid.STAYS, false, false, false, false, SqlWriter.VALUE_BYTES_MAX);
+        return new StatementTraits(
+                role, sql, false, 0, false, Rowid.STAYS, false, false, false, false, SqlWriter.VALUE_BYTES_MAX);
     }
 
     /** The same about another text. */
     StatementTraits as(String text) {
         return new StatementTraits(
-                role, text, counts, timeless, asksSession, rowid, mayFailHalfway, changesSchema, defersConstraints, writesVirtualTable, valueBytesMax);
+                role,
+                text,
+                counts,
+                timeless,
+                asksSession,
+                rowid,
+                mayFailHalfway,
+                changesSchema,
+                defersConstraints,
+                writesVirtualTable,
+                valueBytesMax);
     }
 
     /** Whether SQLite does it, or a part of it, already when it prepares it: then it must not be prepared for a look at it. */

@@ -97,9 +97,11 @@ final class TransactionRun {
         }
 
         @Override
- public void charge(long bytes) { next.charge(bytes); }
+        public void charge(long bytes) {
+            next.charge(bytes);
+        }
 
- @Override
+        @Override
         public void row(@Nullable Object[] values) {
             hash.row(values);
             next.row(values);

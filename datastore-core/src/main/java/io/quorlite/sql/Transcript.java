@@ -1,11 +1,11 @@
 package io.quorlite.sql;
-import java.util.function.Predicate;
 
 import io.quorlite.command.SqlStatement;
 import io.quorlite.command.SqlStatement.Memory;
 import io.quorlite.command.SqlValue;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +22,7 @@ final class Transcript {
 
     private final long seed;
     private final Memory memory;
- private final SessionMemory.Account account;
+    private final SessionMemory.Account account;
     private final List<Asked> asked = new ArrayList<>();
     private final ResultHash told = new ResultHash(0);
     private long bytes;
@@ -32,21 +32,27 @@ final class Transcript {
      * @param seed of all chance in the transaction
      * @param memory what the client's earlier transactions left for it
      */
-    Transcript(long seed, Memory memory) { this(seed, memory, SessionMemory.unlimited()); }
+    Transcript(long seed, Memory memory) {
+        this(seed, memory, SessionMemory.unlimited());
+    }
 
- /** @param account is charged for the transaction's statements and results */
- Transcript(long seed, Memory memory, SessionMemory.Account account) {
- this.account = account;
+    /** @param account is charged for the transaction's statements and results */
+    Transcript(long seed, Memory memory, SessionMemory.Account account) {
+        this.account = account;
         this.seed = seed;
         this.memory = memory;
     }
 
-    SessionMemory.Account account() { return account; }
+    SessionMemory.Account account() {
+        return account;
+    }
 
- /** Returns about how much heap the remembered statements take. */
- long heldBytes() { return Math.min(bytes, BYTES_MAX); }
+    /** Returns about how much heap the remembered statements take. */
+    long heldBytes() {
+        return Math.min(bytes, BYTES_MAX);
+    }
 
- long seed() {
+    long seed() {
         return seed;
     }
 
@@ -64,11 +70,16 @@ final class Transcript {
     }
 
     /** Returns whether {@code test} holds for every SQL string that {@link #repeat} would run. */
- boolean allMatch(Predicate<String> test) {
- for (Asked question : asked) { if (!test.test(question.sql)) { return false; } }
- return true; }
+    boolean allMatch(Predicate<String> test) {
+        for (Asked question : asked) {
+            if (!test.test(question.sql)) {
+                return false;
+            }
+        }
+        return true;
+    }
 
- /** Whether all of it is remembered. */
+    /** Whether all of it is remembered. */
     boolean isWhole() {
         return bytes <= BYTES_MAX;
     }
@@ -129,14 +140,21 @@ final class Transcript {
         for (Asked question : asked) {
             again.tellRowids(question.rowids);
             long usedBytes = account.usedBytes();
- try {
+            try {
                 again.ask(answering, question.sql, question.parameters, question.timeMillis);
             } catch (SqlFailure failure) {
                 switch (failure.kind()) {
                     case STATEMENT -> {} // is in the hash, as it was before
-                    case REFUSED, TOO_LARGE, ENDED -> throw failure.code() == 0 ? changed() : SqlFailure.conflict("cannot replay the transaction: " + failure.getMessage()); // there was an answer before
-                    default -> throw failure; } } finally { account.settle(usedBytes); // the rows are only hashed
- }
+                    case REFUSED, TOO_LARGE, ENDED ->
+                        throw failure.code() == 0
+                                ? changed()
+                                : SqlFailure.conflict("cannot replay the transaction: "
+                                        + failure.getMessage()); // there was an answer before
+                    default -> throw failure;
+                }
+            } finally {
+                account.settle(usedBytes); // the rows are only hashed
+            }
         }
         if (!isWhole() || again.told.value() != told.value()) {
             throw changed();

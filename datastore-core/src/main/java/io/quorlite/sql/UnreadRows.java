@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class UnreadRows {
     private final SqlReader reader;
     private final StatementTraits traits;
- private final PreparedStatements.Open query;
+    private final PreparedStatements.Open query;
     private final long askedMillis;
     private final SeededNumbers numbers;
     private @Nullable Object @Nullable [] next; // one ahead: the last page has to know that it is the last
@@ -25,8 +25,13 @@ final class UnreadRows {
      * @param query has begun on {@code reader}
      * @param askedMillis when the client asked: to functions of time it is still that time
      */
-    UnreadRows(SqlReader reader, StatementTraits traits, PreparedStatements.Open query, long askedMillis, SeededNumbers numbers) {
- this.traits = traits;
+    UnreadRows(
+            SqlReader reader,
+            StatementTraits traits,
+            PreparedStatements.Open query,
+            long askedMillis,
+            SeededNumbers numbers) {
+        this.traits = traits;
         this.reader = reader;
         this.query = query;
         this.askedMillis = askedMillis;
@@ -37,16 +42,20 @@ final class UnreadRows {
         return reader;
     }
 
-    String sql() { return traits.sql(); }
+    String sql() {
+        return traits.sql();
+    }
 
- List<Column> columns() {
+    List<Column> columns() {
         return query.columns();
     }
 
     /** Returns the size of the row that was read ahead. */
- long heldBytes() { return next == null ? 0 : Answers.bytes(next); }
+    long heldBytes() {
+        return next == null ? 0 : Answers.bytes(next);
+    }
 
- boolean isAtEnd() {
+    boolean isAtEnd() {
         return next == null;
     }
 
@@ -64,11 +73,16 @@ final class UnreadRows {
     List<@Nullable Object[]> read(int rowsMax, long bytesMax) throws SqlFailure {
         List<@Nullable Object[]> rows = new ArrayList<>();
         SessionMemory.Account account = reader.limits().account();
- failed = true;
+        failed = true;
         try {
             reader.run(traits, askedMillis, numbers, () -> {
                 long bytes = 0;
-                for (boolean more = true; more; more = next != null && rows.size() < rowsMax && bytes < bytesMax && (rows.isEmpty() || !account.isScarce())) {
+                for (boolean more = true;
+                        more;
+                        more = next != null
+                                && rows.size() < rowsMax
+                                && bytes < bytesMax
+                                && (rows.isEmpty() || !account.isScarce())) {
                     if (next != null) {
                         rows.add(next);
                         bytes += Answers.bytes(next);

@@ -556,8 +556,10 @@ final class WriterTurns {
 
     /** Returns the error for the clients of a group that could not commit. In a group of several, the transaction at fault is unknown. */
     private static SqlFailure commitFailure(SqlRound round, SqliteError error) {
-        return round.transactions().size() == 1 ? error.failure()
-                : SqlFailure.conflict("the transaction's commit group could not commit (" + error.message() + "); retry it");
+        return round.transactions().size() == 1
+                ? error.failure()
+                : SqlFailure.conflict(
+                        "the transaction's commit group could not commit (" + error.message() + "); retry it");
     }
 
     /** Whoever has the turn, or would have it next, does not any more. */

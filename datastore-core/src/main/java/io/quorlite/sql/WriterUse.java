@@ -1,6 +1,6 @@
 package io.quorlite.sql;
-import io.quorlite.jdbc.session.LargeStack;
 
+import io.quorlite.jdbc.session.LargeStack;
 import io.quorlite.sqlite.StorageException;
 import java.sql.SQLException;
 import java.util.concurrent.TimeUnit;
@@ -64,7 +64,11 @@ final class WriterUse {
         begin(null);
         lock.unlock();
         try {
-            if (writer.stack().isCurrent()) { undoing.run(); } else { LargeStack.run(undoing::run); }
+            if (writer.stack().isCurrent()) {
+                undoing.run();
+            } else {
+                LargeStack.run(undoing::run);
+            }
         } catch (SQLException e) {
             failures.accept(StorageException.of("undoing a transaction", e));
         } catch (RuntimeException | Error e) {

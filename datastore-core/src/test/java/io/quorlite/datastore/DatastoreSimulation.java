@@ -1,11 +1,8 @@
 package io.quorlite.datastore;
-import io.quorlite.datastore.DatastoreException.Kind;
-import java.util.stream.Collectors;
-import java.util.Objects;
-import java.util.Set;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import io.quorlite.datastore.DatastoreException.Kind;
 import io.quorlite.simulation.Simulation;
 import io.quorlite.sql.SteppedWrite;
 import java.io.IOException;
@@ -17,6 +14,9 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -37,9 +37,10 @@ final class DatastoreSimulation {
     /**
      * @param calls how many calls clients made
      * @param sqlWrites how many writes to SQL databases were kept
- * @param tooLarge the kinds of failure of writes whose results exceeded the heap
- */
- record Outcome(List<String> breaches, List<String> trace, int calls, long entries, int sqlWrites, Set<Kind> tooLarge) {}
+     * @param tooLarge the kinds of failure of writes whose results exceeded the heap
+     */
+    record Outcome(
+            List<String> breaches, List<String> trace, int calls, long entries, int sqlWrites, Set<Kind> tooLarge) {}
 
     private final Simulation simulation;
     private final SimulatedCluster cluster;
@@ -51,7 +52,8 @@ final class DatastoreSimulation {
     private DatastoreSimulation(long seed, SimulationMutant mutant, boolean sqlite, boolean tracing, Path root) {
         this.simulation = new Simulation(seed, tracing);
         this.cluster = new SimulatedCluster(simulation, mutant, root, sqlite);
-        this.clients = new SimulatedClients(simulation, cluster, revision -> simulation.after(0, () -> watchAround(revision)));
+        this.clients =
+                new SimulatedClients(simulation, cluster, revision -> simulation.after(0, () -> watchAround(revision)));
         this.sqlClients = sqlite ? new SimulatedSqlClients(simulation, cluster) : null;
     }
 
@@ -91,7 +93,10 @@ final class DatastoreSimulation {
                 clients.calls().size(),
                 cluster.group().lastIndex(),
                 sqlClients == null ? 0 : sqlClients.count(SteppedWrite.End.KEPT),
- clients.calls().stream().filter(call -> call.resultTooLarge).map(call -> Objects.requireNonNull(call.failure)).collect(Collectors.toSet()));
+                clients.calls().stream()
+                        .filter(call -> call.resultTooLarge)
+                        .map(call -> Objects.requireNonNull(call.failure))
+                        .collect(Collectors.toSet()));
     }
 
     private void watch() {
@@ -108,15 +113,15 @@ final class DatastoreSimulation {
     }
 
     private void watchAround(long compactRevision) {
- List<SimulatedMember> running = cluster.running();
- if (!healing && !running.isEmpty()) {
- SimulatedWatcher watcher = new SimulatedWatcher(simulation, simulation.pick(running));
- watchers.add(watcher);
- watcher.watchAround(compactRevision);
- }
- }
+        List<SimulatedMember> running = cluster.running();
+        if (!healing && !running.isEmpty()) {
+            SimulatedWatcher watcher = new SimulatedWatcher(simulation, simulation.pick(running));
+            watchers.add(watcher);
+            watcher.watchAround(compactRevision);
+        }
+    }
 
- private void fault() {
+    private void fault() {
         if (healing || !cluster.breaches().isEmpty()) { // a member that has stopped by itself is not there for more
             return;
         }

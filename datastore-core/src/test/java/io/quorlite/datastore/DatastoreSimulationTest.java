@@ -1,10 +1,8 @@
 package io.quorlite.datastore;
-import io.quorlite.datastore.DatastoreException.Kind;
-import java.util.EnumSet;
-import java.util.Set;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorlite.datastore.DatastoreException.Kind;
 import io.quorlite.simulation.SeedLoop;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.Hunt;
@@ -13,8 +11,10 @@ import io.quorlite.testing.SingleJdk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -64,18 +64,18 @@ class DatastoreSimulationTest {
     }
 
     /** Guards against a workload that no longer reaches both outcomes of a result that exceeds the heap. */
- @Test
- void rejectsSomeHugeResultsAndDropsOthersAfterTheCommit() {
- Set<Kind> missing = EnumSet.of(Kind.REQUEST_TOO_LARGE, Kind.OUTCOME_UNKNOWN);
- for (long seed = 1; seed <= MUTANT_SEEDS && !missing.isEmpty(); seed++) {
- DatastoreSimulation.Outcome outcome = run(seed, SimulationMutant.NONE, false);
- assertThat(outcome.breaches()).as("seed %d", seed).isEmpty();
- missing.removeAll(outcome.tooLarge());
- }
- assertThat(missing).isEmpty();
- }
+    @Test
+    void rejectsSomeHugeResultsAndDropsOthersAfterTheCommit() {
+        Set<Kind> missing = EnumSet.of(Kind.REQUEST_TOO_LARGE, Kind.OUTCOME_UNKNOWN);
+        for (long seed = 1; seed <= MUTANT_SEEDS && !missing.isEmpty(); seed++) {
+            DatastoreSimulation.Outcome outcome = run(seed, SimulationMutant.NONE, false);
+            assertThat(outcome.breaches()).as("seed %d", seed).isEmpty();
+            missing.removeAll(outcome.tooLarge());
+        }
+        assertThat(missing).isEmpty();
+    }
 
- @Hunt
+    @Hunt
     @Test
     void keepsItsPromisesWithFreshSeeds() throws Exception {
         SeedLoop.run("members", MINUTES, this::keepsItsPromisesWithSeed);

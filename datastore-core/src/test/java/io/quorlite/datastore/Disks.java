@@ -24,11 +24,16 @@ final class Disks {
     static Surroundings endless(
             LongSupplier nanoClock, LongSupplier random, Surroundings.Threads threads, Store.Factory stores) {
         return endless(nanoClock, random, threads, stores, HeapLimits.ofThisProcess());
- }
+    }
 
- static Surroundings endless(LongSupplier nanoClock, LongSupplier random, Surroundings.Threads threads, Store.Factory stores, HeapLimits heap) {
- return new Surroundings(nanoClock, random, threads, stores, directory -> ENDLESS, heap);
- }
+    static Surroundings endless(
+            LongSupplier nanoClock,
+            LongSupplier random,
+            Surroundings.Threads threads,
+            Store.Factory stores,
+            HeapLimits heap) {
+        return new Surroundings(nanoClock, random, threads, stores, directory -> ENDLESS, heap);
+    }
 
     /** The machine's surroundings, but for the disk. */
     static Surroundings on(Volume volume) {

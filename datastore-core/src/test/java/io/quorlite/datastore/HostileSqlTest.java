@@ -1,14 +1,14 @@
 package io.quorlite.datastore;
-import io.quorlite.testing.SafetyVerdict;
-import io.quorlite.testing.SingleJdk;
-import io.quorlite.testing.RealTime;
-import io.quorlite.testing.Full;
 
 import static io.quorlite.datastore.TestCluster.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.SessionException;
+import io.quorlite.testing.Full;
+import io.quorlite.testing.RealTime;
+import io.quorlite.testing.SafetyVerdict;
+import io.quorlite.testing.SingleJdk;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -30,8 +30,10 @@ import org.junit.jupiter.api.io.TempDir;
 @EnabledOnOs(OS.LINUX)
 class HostileSqlTest {
     private static final String OK = "00000";
-    private static final String NUMBERS = "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < %d) ";
-    private static final String SORT = NUMBERS.formatted(20_000) + "SELECT zeroblob(100000) || i AS v FROM n ORDER BY -i";
+    private static final String NUMBERS =
+            "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < %d) ";
+    private static final String SORT =
+            NUMBERS.formatted(20_000) + "SELECT zeroblob(100000) || i AS v FROM n ORDER BY -i";
     private static final String WIDE = "length(max(" + "zeroblob(30000000) || random(), ".repeat(40) + "''))";
 
     private record Case(String sql, String state) {}
@@ -48,14 +50,18 @@ class HostileSqlTest {
             new Case("INSERT INTO t SELECT " + WIDE, "54000"),
             new Case(SORT, "53100"),
             new Case("INSERT INTO t VALUES (0); " + SORT, "53100"),
-            new Case(NUMBERS.formatted(30_000) + "SELECT length(json_group_array(hex(zeroblob(50000)))) FROM n", "53200"));
+            new Case(
+                    NUMBERS.formatted(30_000) + "SELECT length(json_group_array(hex(zeroblob(50000)))) FROM n",
+                    "53200"));
 
     @TempDir
     Path temp;
 
     @Test
     void hostileStatementsFailWithoutAffectingMembersKeysOrOtherDatabases() throws Exception {
-        try (TestCluster cluster = new TestCluster(temp, config -> config.sqlQuotaBytes(20 << 20).electionTimeout(Duration.ofSeconds(1))).startAll()) {
+        try (TestCluster cluster = new TestCluster(
+                        temp, config -> config.sqlQuotaBytes(20 << 20).electionTimeout(Duration.ofSeconds(1)))
+                .startAll()) {
             Callable<Datastore> leader = () -> cluster.member(cluster.leader());
             get(leader.call().databases().create("app"));
             get(leader.call().databases().create("hostile"));
@@ -74,7 +80,9 @@ class HostileSqlTest {
             int written = 0;
             try {
                 for (Case each : CASES) {
-                    assertThat(stateOf(cluster.member(cluster.follower()), each.sql())).as("%.80s", each.sql()).isEqualTo(each.state());
+                    assertThat(stateOf(cluster.member(cluster.follower()), each.sql()))
+                            .as("%.80s", each.sql())
+                            .isEqualTo(each.state());
                     SqlClient.repeat(leader, "app", "INSERT OR IGNORE INTO numbers VALUES (" + written++ + ")");
                 }
             } finally {
@@ -90,8 +98,10 @@ class HostileSqlTest {
     private static void assertReplicasAgree(TestCluster cluster, long written) throws Exception {
         cluster.awaitEqual();
         for (Datastore member : cluster.members()) {
-            assertThat(SqlClient.awaitValues(member, "app", "SELECT count(*) FROM numbers")).containsExactly(written);
-            assertThat(SqlClient.awaitValues(member, "hostile", "SELECT a FROM t")).containsExactly(2_970L, 30_000.5);
+            assertThat(SqlClient.awaitValues(member, "app", "SELECT count(*) FROM numbers"))
+                    .containsExactly(written);
+            assertThat(SqlClient.awaitValues(member, "hostile", "SELECT a FROM t"))
+                    .containsExactly(2_970L, 30_000.5);
             assertThat(member.databases().status()).noneMatch(status -> status.needsCopy() || status.lacksRoom());
         }
     }

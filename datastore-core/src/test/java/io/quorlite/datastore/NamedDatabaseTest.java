@@ -128,7 +128,8 @@ class NamedDatabaseTest {
         assertThat(state(connection::commit)).isEqualTo("08001");
         assertThat(connection.isClosed()).isTrue();
         assertThat(connection.isValid(0)).isFalse();
-        assertThat(state(() -> statement.executeUpdate("INSERT INTO t VALUES (1)"))).isEqualTo("08003");
+        assertThat(state(() -> statement.executeUpdate("INSERT INTO t VALUES (1)")))
+                .isEqualTo("08003");
         connection.close();
         try (Datastore again = open("one");
                 Connection next = again.databases().dataSource("app").getConnection()) {

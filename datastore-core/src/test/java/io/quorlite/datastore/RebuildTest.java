@@ -337,7 +337,10 @@ class RebuildTest {
         put(cluster.member(healthy), key, "1");
         cluster.awaitEqual();
         for (int member : corrupt) {
-            await("member " + member + " to catch up", () -> cluster.member(member).status().appliedIndex() == cluster.member(healthy).status().appliedIndex());
+            await(
+                    "member " + member + " to catch up",
+                    () -> cluster.member(member).status().appliedIndex()
+                            == cluster.member(healthy).status().appliedIndex());
             cluster.stop(member);
         }
         // The healthy member forgets the hash of the others' last entry, as it does after some more entries.

@@ -18,7 +18,7 @@ final class SimulatedCall {
 
         record Compact(long revision) implements Request {}
 
- record Hash(long revision) implements Request {}
+        record Hash(long revision) implements Request {}
     }
 
     final int number;
@@ -31,25 +31,32 @@ final class SimulatedCall {
     final long localFloor;
 
     /** The newest compaction that was acknowledged before this call began. */
- final long compacted;
+    final long compacted;
 
- long completedNanos = Long.MAX_VALUE;
+    long completedNanos = Long.MAX_VALUE;
 
     @Nullable Object result;
 
     @Nullable Kind failure;
 
     /** Whether the call failed because its result did not fit in the member's heap. */
- boolean resultTooLarge;
+    boolean resultTooLarge;
 
- SimulatedCall(int number, String member, Request request, long invokedNanos, long floor, long localFloor, long compacted) {
+    SimulatedCall(
+            int number,
+            String member,
+            Request request,
+            long invokedNanos,
+            long floor,
+            long localFloor,
+            long compacted) {
         this.number = number;
         this.member = member;
         this.request = request;
         this.invokedNanos = invokedNanos;
         this.floor = floor;
         this.localFloor = localFloor;
- this.compacted = compacted;
+        this.compacted = compacted;
     }
 
     boolean isOpen() {

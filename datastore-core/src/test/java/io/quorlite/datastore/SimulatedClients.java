@@ -1,7 +1,4 @@
 package io.quorlite.datastore;
-import java.util.function.LongConsumer;
-import java.util.ArrayDeque;
-import java.util.Deque;
 
 import io.quorlite.command.Command;
 import io.quorlite.datastore.DatastoreException.Kind;
@@ -15,11 +12,14 @@ import io.quorlite.mvcc.RangeResult;
 import io.quorlite.mvcc.Txn;
 import io.quorlite.mvcc.TxnResult;
 import io.quorlite.simulation.Simulation;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Clients of the members, each with one call at a time, and what they were told. */
@@ -34,15 +34,15 @@ final class SimulatedClients {
     private final List<Long> leases = new ArrayList<>(); // asked for and not yet revoked by a client
     private final TreeMap<String, Long> localFloors = new TreeMap<>();
     private final Deque<Request> probes = new ArrayDeque<>(); // sent before any random request
- private final LongConsumer onCompaction;
-private long floor = 1;
+    private final LongConsumer onCompaction;
+    private long floor = 1;
     private long lastTwice; // the newest revision known whose transaction wrote a key twice
     private long compacted = 1;
     private boolean stopping;
 
     /** @param onCompaction is called with the revision of each compaction when it is acknowledged */
- SimulatedClients(Simulation simulation, SimulatedCluster cluster, LongConsumer onCompaction) {
- this.onCompaction = onCompaction;
+    SimulatedClients(Simulation simulation, SimulatedCluster cluster, LongConsumer onCompaction) {
+        this.onCompaction = onCompaction;
         this.simulation = simulation;
         this.cluster = cluster;
     }
@@ -79,7 +79,13 @@ private long floor = 1;
         Request request = probes.isEmpty() ? request(calls.size()) : probes.remove();
         String life = member.life();
         SimulatedCall call = new SimulatedCall(
-                calls.size(), life, request, simulation.nowNanos(), floor, localFloors.getOrDefault(life, 1L), compacted);
+                calls.size(),
+                life,
+                request,
+                simulation.nowNanos(),
+                floor,
+                localFloors.getOrDefault(life, 1L),
+                compacted);
         calls.add(call);
         simulation.trace(() -> "call " + call.number + " at " + call.member + " " + request);
         make(member.store(), request).whenComplete((result, failure) -> ended(call, result, failure));
@@ -105,7 +111,7 @@ private long floor = 1;
                 lastTwice = Math.max(lastTwice, txn.revision());
             } else if (call.request instanceof Request.Compact compact) {
                 compacted = Math.max(compacted, compact.revision());
- probeBoundary(compact.revision());
+                probeBoundary(compact.revision());
             }
             long seen = revisionOf(result);
             boolean local = call.request instanceof Request.Read read && read.level() == ReadLevel.SERIALIZABLE;
@@ -116,23 +122,23 @@ private long floor = 1;
             }
         } else {
             DatastoreException refusal = Refusals.of(failure);
- call.failure = refusal.kind();
- call.resultTooLarge = refusal.isResultTooLarge();
+            call.failure = refusal.kind();
+            call.resultTooLarge = refusal.isResultTooLarge();
         }
         simulation.trace(() -> "call " + call.number + " ended " + (failure == null ? result : call.failure));
         long pauseNanosMax = simulation.chance(0.1) ? Simulation.SECOND : 40 * Simulation.MILLI;
- simulation.after(probes.isEmpty() ? simulation.between(0, pauseNanosMax) : 0, this::next);
- }
+        simulation.after(probes.isEmpty() ? simulation.between(0, pauseNanosMax) : 0, this::next);
+    }
 
- /** Queues a read and a hash at a compacted revision and at each of its neighbours. */
- private void probeBoundary(long revision) {
- for (long probed = Math.max(1, revision - 1); probed <= revision + 1; probed++) {
- ReadLevel level = simulation.chance(0.5) ? ReadLevel.LINEARIZABLE : ReadLevel.SERIALIZABLE;
- probes.add(new Request.Read(Op.Range.of(range(), probed, 0), level));
- probes.add(new Request.Hash(probed));
- }
- onCompaction.accept(revision);
- }
+    /** Queues a read and a hash at a compacted revision and at each of its neighbours. */
+    private void probeBoundary(long revision) {
+        for (long probed = Math.max(1, revision - 1); probed <= revision + 1; probed++) {
+            ReadLevel level = simulation.chance(0.5) ? ReadLevel.LINEARIZABLE : ReadLevel.SERIALIZABLE;
+            probes.add(new Request.Read(Op.Range.of(range(), probed, 0), level));
+            probes.add(new Request.Hash(probed));
+        }
+        onCompaction.accept(revision);
+    }
 
     static long revisionOf(@Nullable Object result) {
         if (result instanceof TxnResult txn) {
@@ -157,8 +163,8 @@ private long floor = 1;
         } else if (request instanceof Request.Compact compact) {
             return store.compact(compact.revision(), simulation.chance(0.3));
         } else if (request instanceof Request.Hash hash) {
- return store.hash(hash.revision());
- }
+            return store.hash(hash.revision());
+        }
         throw new AssertionError(request);
     }
 
@@ -178,7 +184,7 @@ private long floor = 1;
         }
         boolean atTwice = lastTwice > 0 && simulation.chance(0.5);
         long oldest = simulation.chance(0.25) ? floor : Math.max(1, floor - 30);
- return new Request.Compact(atTwice ? lastTwice : simulation.between(oldest, floor));
+        return new Request.Compact(atTwice ? lastTwice : simulation.between(oldest, floor));
     }
 
     /** A revision that watches may well start from: where it is compacted to, or was asked to be. */

@@ -1,6 +1,4 @@
 package io.quorlite.datastore;
-import java.util.TreeMap;
-import java.util.Map;
 
 import io.quorlite.replication.Member;
 import io.quorlite.replication.Replica;
@@ -13,7 +11,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -23,11 +23,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class SimulatedMember {
     /** Leaves 256 KiB for the results of a log entry, which the largest transactions of the clients exceed. */
- private static final HeapLimits SMALL_HEAP = new HeapLimits(4 << 20);
+    private static final HeapLimits SMALL_HEAP = new HeapLimits(4 << 20);
 
- private static final HeapLimits LARGE_HEAP = new HeapLimits(1 << 30);
+    private static final HeapLimits LARGE_HEAP = new HeapLimits(1 << 30);
 
-private static final class PowerLost extends Exception {
+    private static final class PowerLost extends Exception {
         private static final long serialVersionUID = 1;
     }
 
@@ -38,7 +38,7 @@ private static final class PowerLost extends Exception {
     private final long clockNanos;
     private final List<SimulatedExecutor> executors = new ArrayList<>();
     private final OlderSqlFiles sqlFiles;
- private final Map<String, HeapLimits> heaps = new TreeMap<>();
+    private final Map<String, HeapLimits> heaps = new TreeMap<>();
     private @Nullable SimulatedExecutor sql;
     private @Nullable Datastore store;
     private @Nullable SimulatedReplica replica;
@@ -75,11 +75,11 @@ private static final class PowerLost extends Exception {
     }
 
     /** Returns the heap of each of this member's process runs, by {@link #life}. */
- Map<String, HeapLimits> heaps() {
- return heaps;
- }
+    Map<String, HeapLimits> heaps() {
+        return heaps;
+    }
 
- boolean isRunning() {
+    boolean isRunning() {
         return store != null;
     }
 
@@ -137,9 +137,10 @@ private static final class PowerLost extends Exception {
         replication = network;
         LongSupplier clock = () -> clockNanos + cluster.mutant().clock(simulation.nowNanos());
         // Heaps differ between members and restarts, and must not affect the state that a log entry produces.
- HeapLimits heap = simulation.chance(0.4) ? SMALL_HEAP : LARGE_HEAP;
- heaps.put(life(), heap);
- Surroundings surroundings = Disks.endless(clock, simulation.random()::nextLong, this::threads, cluster.stores(), heap);
+        HeapLimits heap = simulation.chance(0.4) ? SMALL_HEAP : LARGE_HEAP;
+        heaps.put(life(), heap);
+        Surroundings surroundings =
+                Disks.endless(clock, simulation.random()::nextLong, this::threads, cluster.stores(), heap);
         Datastore opened = Datastore.open(config.build(), (settings, identity, data) -> network, surroundings);
         store = opened;
         long applied = opened.node().state().position().appliedIndex();

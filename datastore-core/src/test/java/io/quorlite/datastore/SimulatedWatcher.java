@@ -60,15 +60,16 @@ final class SimulatedWatcher implements WatchSink {
     }
 
     /** Creates watches that start at a compacted revision and at each of its neighbours. */
- void watchAround(long compactRevision) {
- for (long start = Math.max(1, compactRevision - 1); start <= compactRevision + 1; start++) {
- WatchRequest request = new WatchRequest(KeyRange.prefix(Bytes.utf8("k")), start, 0, simulation.chance(0.5), false, false, false);
- requests.add(request);
- stream.create(request);
- }
- }
+    void watchAround(long compactRevision) {
+        for (long start = Math.max(1, compactRevision - 1); start <= compactRevision + 1; start++) {
+            WatchRequest request = new WatchRequest(
+                    KeyRange.prefix(Bytes.utf8("k")), start, 0, simulation.chance(0.5), false, false, false);
+            requests.add(request);
+            stream.create(request);
+        }
+    }
 
- void makeRoom(int messages) {
+    void makeRoom(int messages) {
         room = messages;
         if (room > 0 && !failed) {
             stream.sinkReady();

@@ -1,8 +1,4 @@
 package io.quorlite.datastore;
-import io.quorlite.mvcc.TxnResult;
-import io.quorlite.mvcc.OpResult;
-import io.quorlite.mvcc.ResultMemory;
-import java.util.Objects;
 
 import io.quorlite.command.Command;
 import io.quorlite.command.CommandCodec;
@@ -13,7 +9,10 @@ import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyEvent;
 import io.quorlite.mvcc.KeyValue;
 import io.quorlite.mvcc.MvccException;
+import io.quorlite.mvcc.OpResult;
 import io.quorlite.mvcc.RangeResult;
+import io.quorlite.mvcc.ResultMemory;
+import io.quorlite.mvcc.TxnResult;
 import io.quorlite.replication.CommittedEntry;
 import io.quorlite.statemachine.NaiveStore;
 import io.quorlite.watch.WatchRules;
@@ -23,6 +22,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -35,12 +35,12 @@ import org.jspecify.annotations.Nullable;
 final class SimulationVerdict {
     private static final long SLACK_NANOS = 2_000_000; // clocks are read in milliseconds
     /** More than the results of all concurrent calls take together. */
- private static final long HUGE_RESULT_BYTES = 16 << 20;
+    private static final long HUGE_RESULT_BYTES = 16 << 20;
 
- /** A member reserves result memory in steps of this size. */
- private static final long RESULT_SLACK_BYTES = 64 << 10;
+    /** A member reserves result memory in steps of this size. */
+    private static final long RESULT_SLACK_BYTES = 64 << 10;
 
- private static final Set<Kind> REFUSED_BY_STATE = EnumSet.of(
+    private static final Set<Kind> REFUSED_BY_STATE = EnumSet.of(
             Kind.KEY_NOT_FOUND, Kind.LEASE_NOT_FOUND, Kind.LEASE_EXISTS, Kind.COMPACTED, Kind.FUTURE_REVISION);
 
     /** Where a command is in the log, and what the model says it did. */
@@ -48,7 +48,7 @@ final class SimulationVerdict {
 
     private record HashedRevisions(long compacted, long upTo) {}
 
-private record Grant(long ttlSeconds, long appendedNanos) {}
+    private record Grant(long ttlSeconds, long appendedNanos) {}
 
     /** @param byTheLeader whether it had expired, in a leader's eyes */
     private record End(long appendedNanos, boolean byTheLeader) {}
@@ -62,8 +62,8 @@ private record Grant(long ttlSeconds, long appendedNanos) {}
     private final TreeMap<Long, End> ends = new TreeMap<>();
     private final Set<Long> compactions = new HashSet<>();
     private final Map<String, HeapLimits> heaps = new HashMap<>();
- private final Map<HashedRevisions, Integer> hashes = new HashMap<>();
- private final List<String> breaches = new ArrayList<>();
+    private final Map<HashedRevisions, Integer> hashes = new HashMap<>();
+    private final List<String> breaches = new ArrayList<>();
 
     SimulationVerdict(CommittedLog log, List<SimulatedCall> calls) {
         this.log = log;
@@ -73,7 +73,7 @@ private record Grant(long ttlSeconds, long appendedNanos) {}
     List<String> breaches(List<SimulatedWatcher> watchers, List<SimulatedMember> members) {
         log.entries().values().forEach(this::replay);
         members.forEach(member -> heaps.putAll(member.heaps()));
-calls.forEach(this::judge);
+        calls.forEach(this::judge);
         ends.forEach(this::judgeEnd);
         WatchRules rules = new WatchRules(events, model.compacted, compactions);
         for (SimulatedWatcher watcher : watchers) {
@@ -150,8 +150,8 @@ calls.forEach(this::judge);
         } else if (call.request instanceof Request.Read read) {
             judgeRead(call, read);
         } else if (call.request instanceof Request.Hash hash) {
- judgeHash(call, hash.revision());
- } else if (call.request instanceof Request.Renew renew && call.result instanceof Long ttl) {
+            judgeHash(call, hash.revision());
+        } else if (call.request instanceof Request.Renew renew && call.result instanceof Long ttl) {
             judgeRenewal(call, renew.leaseId(), ttl);
         }
     }
@@ -160,9 +160,9 @@ calls.forEach(this::judge);
         if (found.size() > 1) {
             breaches.add("exactly once: " + found.size() + " times in the log: " + call);
         } else if (call.failure == Kind.OUTCOME_UNKNOWN) {
- if (call.resultTooLarge) {
- judgeDroppedResult(call, found);
- }
+            if (call.resultTooLarge) {
+                judgeDroppedResult(call, found);
+            }
         } else if (found.isEmpty() == (call.failure == null || REFUSED_BY_STATE.contains(call.failure))) {
             breaches.add((found.isEmpty() ? "lost: " : "refused and done: ") + call);
         } else if (!found.isEmpty()) {
@@ -171,26 +171,31 @@ calls.forEach(this::judge);
     }
 
     /** Only a member with a small heap drops a result, and only the result of a committed write. */
- private void judgeDroppedResult(SimulatedCall call, List<Placed> found) {
- if (found.isEmpty() || found.get(0).refusal != null) {
- breaches.add("heap: reported as committed without its result, but not committed: " + call);
- } else if (resultLimit(call) > HUGE_RESULT_BYTES) {
- breaches.add("heap: a member with a large heap dropped a result: " + call);
- }
- }
+    private void judgeDroppedResult(SimulatedCall call, List<Placed> found) {
+        if (found.isEmpty() || found.get(0).refusal != null) {
+            breaches.add("heap: reported as committed without its result, but not committed: " + call);
+        } else if (resultLimit(call) > HUGE_RESULT_BYTES) {
+            breaches.add("heap: a member with a large heap dropped a result: " + call);
+        }
+    }
 
- private long resultLimit(SimulatedCall call) {
- return Objects.requireNonNull(heaps.get(call.member)).resultBytes();
- }
+    private long resultLimit(SimulatedCall call) {
+        return Objects.requireNonNull(heaps.get(call.member)).resultBytes();
+    }
 
- private static long rowsOf(TxnResult txn) {
- return txn.results().stream().mapToLong(result -> result instanceof OpResult.Range range ? range.result().kvs().size() : 0).sum();
- }
+    private static long rowsOf(TxnResult txn) {
+        return txn.results().stream()
+                .mapToLong(result -> result instanceof OpResult.Range range
+                        ? range.result().kvs().size()
+                        : 0)
+                .sum();
+    }
 
- private void judgeAnswer(SimulatedCall call, Placed truth) {
- if (call.result instanceof TxnResult txn && ResultMemory.bytesOf(rowsOf(txn), 0) > resultLimit(call) + RESULT_SLACK_BYTES) {
- breaches.add("heap: a result exceeds the member's limit: call " + call.number);
- }
+    private void judgeAnswer(SimulatedCall call, Placed truth) {
+        if (call.result instanceof TxnResult txn
+                && ResultMemory.bytesOf(rowsOf(txn), 0) > resultLimit(call) + RESULT_SLACK_BYTES) {
+            breaches.add("heap: a result exceeds the member's limit: call " + call.number);
+        }
         String refusal = truth.refusal == null ? null : truth.refusal.name();
         String told = call.failure == null ? null : call.failure.name();
         if (refusal == null ? told != null : !refusal.equals(told)) {
@@ -207,7 +212,9 @@ calls.forEach(this::judge);
     private void judgeRead(SimulatedCall call, Request.Read read) {
         boolean linearizable = read.level() == ReadLevel.LINEARIZABLE;
         if (!(call.result instanceof RangeResult result)) {
-            boolean impossible = call.failure == Kind.FUTURE_REVISION && linearizable && read.range().revision() <= call.floor
+            boolean impossible = call.failure == Kind.FUTURE_REVISION
+                            && linearizable
+                            && read.range().revision() <= call.floor
                     || call.failure == Kind.COMPACTED && read.range().revision() >= model.compacted;
             if (impossible) {
                 breaches.add("read: no reason to refuse: " + call);
@@ -219,9 +226,9 @@ calls.forEach(this::judge);
         }
         long at =
                 read.range().revision() == 0 ? result.revision() : read.range().revision();
- if (at > result.revision() || (linearizable && at < call.compacted)) {
- breaches.add("read: served a future or compacted revision: " + call);
- }
+        if (at > result.revision() || (linearizable && at < call.compacted)) {
+            breaches.add("read: served a future or compacted revision: " + call);
+        }
         List<KeyValue> truth = stateAt(at).values().stream()
                 .filter(kv -> read.range().keys().contains(kv.key()))
                 .toList();
@@ -231,23 +238,25 @@ calls.forEach(this::judge);
     }
 
     /** Hashes are local. Members agree on a hash if they have compacted to the same revision. */
- private void judgeHash(SimulatedCall call, long revision) {
- if (call.result instanceof HashResult result) {
- if (result.hashRevision() != revision || revision < result.compactRevision() || revision > result.currentRevision()) {
- breaches.add("hash: of a revision that the member does not have: " + call);
- }
- Integer other = hashes.putIfAbsent(new HashedRevisions(result.compactRevision(), revision), result.hash());
- if (other != null && other != result.hash()) {
- breaches.add("hash: an earlier call returned " + other + ": " + call);
- }
- } else if (call.failure == Kind.CORRUPT
- || (call.failure == Kind.COMPACTED && revision >= model.compacted)
- || (call.failure == Kind.FUTURE_REVISION && revision <= call.localFloor)) {
- breaches.add("hash: no reason to reject: " + call);
- }
- }
+    private void judgeHash(SimulatedCall call, long revision) {
+        if (call.result instanceof HashResult result) {
+            if (result.hashRevision() != revision
+                    || revision < result.compactRevision()
+                    || revision > result.currentRevision()) {
+                breaches.add("hash: of a revision that the member does not have: " + call);
+            }
+            Integer other = hashes.putIfAbsent(new HashedRevisions(result.compactRevision(), revision), result.hash());
+            if (other != null && other != result.hash()) {
+                breaches.add("hash: an earlier call returned " + other + ": " + call);
+            }
+        } else if (call.failure == Kind.CORRUPT
+                || (call.failure == Kind.COMPACTED && revision >= model.compacted)
+                || (call.failure == Kind.FUTURE_REVISION && revision <= call.localFloor)) {
+            breaches.add("hash: no reason to reject: " + call);
+        }
+    }
 
- private void judgeRenewal(SimulatedCall call, long leaseId, long ttlSeconds) {
+    private void judgeRenewal(SimulatedCall call, long leaseId, long ttlSeconds) {
         End end = ends.get(leaseId);
         Grant grant = grants.get(leaseId);
         if (ttlSeconds > 0 && end != null && end.appendedNanos < call.invokedNanos) {

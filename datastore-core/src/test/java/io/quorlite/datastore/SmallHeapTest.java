@@ -1,6 +1,4 @@
 package io.quorlite.datastore;
-import java.util.Collections;
-import java.util.ArrayList;
 
 import static io.quorlite.datastore.TestCluster.get;
 import static io.quorlite.datastore.TestCluster.put;
@@ -21,6 +19,8 @@ import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -101,13 +101,17 @@ class SmallHeapTest {
         try (Datastore store = open()) {
             putLargeValues(store);
             store.node().state().save(); // the database's size counts saved rows
-            Compare scan = new Compare(KeyRange.all(), Compare.Target.VALUE, Compare.Relation.NOT_EQUAL, 0, Bytes.EMPTY);
+            Compare scan =
+                    new Compare(KeyRange.all(), Compare.Target.VALUE, Compare.Relation.NOT_EQUAL, 0, Bytes.EMPTY);
             Op scans = new Op.Nested(new Txn(Collections.nCopies(60, scan), List.of(), List.of()));
             List<Op> ops = new ArrayList<>(Collections.nCopies(60, scans));
             ops.add(putOf("a"));
 
-            assertThatThrownBy(() -> get(store.txn(txn(ops), ReadLevel.LINEARIZABLE))).hasMessageContaining("may scan");
-            assertThat(get(store.txn(txn(List.of(scans, putOf("a"))), ReadLevel.LINEARIZABLE)).succeeded()).isTrue();
+            assertThatThrownBy(() -> get(store.txn(txn(ops), ReadLevel.LINEARIZABLE)))
+                    .hasMessageContaining("may scan");
+            assertThat(get(store.txn(txn(List.of(scans, putOf("a"))), ReadLevel.LINEARIZABLE))
+                            .succeeded())
+                    .isTrue();
         }
     }
 

@@ -212,12 +212,12 @@ final class MapStore implements Store {
     @Override
     public HistoryHash hash(long revision) {
         long upTo = revision == 0 ? position.revision() : revision;
- if (upTo < position.compactRevision()) {
- throw new MvccException(MvccException.Kind.COMPACTED, "revision " + upTo);
- }
- if (upTo > position.revision()) {
- throw new MvccException(MvccException.Kind.FUTURE_REVISION, "revision " + upTo);
- }
+        if (upTo < position.compactRevision()) {
+            throw new MvccException(MvccException.Kind.COMPACTED, "revision " + upTo);
+        }
+        if (upTo > position.revision()) {
+            throw new MvccException(MvccException.Kind.FUTURE_REVISION, "revision " + upTo);
+        }
         return new HistoryHash(keys.history(1, upTo).hashCode(), upTo, position.compactRevision(), position.revision());
     }
 

@@ -1,10 +1,8 @@
 package io.quorlite.sql;
-import io.quorlite.testing.SafetyVerdict;
-import org.sqlite.SQLiteLimits;
-import org.sqlite.SQLiteConnection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorlite.testing.SafetyVerdict;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
@@ -16,11 +14,36 @@ import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.sqlite.SQLiteConnection;
+import org.sqlite.SQLiteLimits;
 
 /** The replaced extension functions give the results of the native ones, which members of version 0.2 use. */
 @SafetyVerdict
 class ExtensionFunctionsTest {
-    private static final List<String> VALUES = List.of("NULL", "0", "1", "2", "3", "-7", "2.5", "-2.5", "3.0", "1e300", "2147483647", "5000000000", "9223372036854775807", "'2'", "' 3 '", "'2.0'", "'1e3'", "'12abc'", "'\u00e4\ud83d\ude00'", "''", "x''", "x'31'", "'a' || char(0) || 'b'");
+    private static final List<String> VALUES = List.of(
+            "NULL",
+            "0",
+            "1",
+            "2",
+            "3",
+            "-7",
+            "2.5",
+            "-2.5",
+            "3.0",
+            "1e300",
+            "2147483647",
+            "5000000000",
+            "9223372036854775807",
+            "'2'",
+            "' 3 '",
+            "'2.0'",
+            "'1e3'",
+            "'12abc'",
+            "'\u00e4\ud83d\ude00'",
+            "''",
+            "x''",
+            "x'31'",
+            "'a' || char(0) || 'b'");
 
     private Connection plain;
     private Connection replaced;
@@ -30,7 +53,7 @@ class ExtensionFunctionsTest {
     void open() throws SQLException {
         plain = DriverManager.getConnection("jdbc:sqlite::memory:");
         ((SQLiteConnection) plain).setLimit(SQLiteLimits.SQLITE_LIMIT_LENGTH, SqlWriter.VALUE_BYTES_MAX);
- replaced = DriverManager.getConnection("jdbc:sqlite::memory:");
+        replaced = DriverManager.getConnection("jdbc:sqlite::memory:");
         functions = SqlFunctions.on(replaced, new Circumstances());
     }
 
@@ -50,7 +73,8 @@ class ExtensionFunctionsTest {
                 rows.add("(" + VALUES.get(random.nextInt(VALUES.size())) + ", " + random.nextInt(1 + i % 2) + ")");
             }
             for (String function : List.of("mode", "lower_quartile", "upper_quartile")) {
-                assertSame("SELECT quote(" + function + "(column1)) FROM (VALUES " + String.join(", ", rows) + ") GROUP BY column2");
+                assertSame("SELECT quote(" + function + "(column1)) FROM (VALUES " + String.join(", ", rows)
+                        + ") GROUP BY column2");
             }
         }
         assertSame("SELECT quote(mode(1)) || quote(upper_quartile(1)) WHERE false");
@@ -61,7 +85,7 @@ class ExtensionFunctionsTest {
         for (String function : List.of("replicate", "padl", "padr", "padc")) {
             for (String value : VALUES) {
                 // No count of 0: the native replicate() returns uninitialized memory for it.
- for (String count : List.of("-1", "1", "4", "5", "'6'", "2.9")) {
+                for (String count : List.of("-1", "1", "4", "5", "'6'", "2.9")) {
                     assertSame("SELECT quote(" + function + "(" + value + ", " + count + "))");
                 }
             }
@@ -75,7 +99,8 @@ class ExtensionFunctionsTest {
 
     private static List<String> answer(Connection connection, String query) {
         List<String> values = new ArrayList<>();
-        try (Statement statement = connection.createStatement(); ResultSet rows = statement.executeQuery(query)) {
+        try (Statement statement = connection.createStatement();
+                ResultSet rows = statement.executeQuery(query)) {
             while (rows.next()) {
                 values.add(rows.getString(1));
             }

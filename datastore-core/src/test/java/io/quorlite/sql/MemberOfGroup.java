@@ -63,9 +63,11 @@ final class MemberOfGroup implements Replica, AutoCloseable {
         log.start(this);
     }
 
-    void limitSessions(SessionMemory memory) { database.sessions().setMemory(memory); }
+    void limitSessions(SessionMemory memory) {
+        database.sessions().setMemory(memory);
+    }
 
- SqlSession session() {
+    SqlSession session() {
         return database.session(this::awaitApplied);
     }
 

@@ -1,7 +1,4 @@
 package io.quorlite.sql;
-import io.quorlite.replication.memory.MemoryGroup;
-import io.quorlite.replication.PeerAddress;
-import io.quorlite.replication.Member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -10,6 +7,9 @@ import io.quorlite.jdbc.session.Page;
 import io.quorlite.jdbc.session.Request;
 import io.quorlite.jdbc.session.Session;
 import io.quorlite.jdbc.session.SessionException;
+import io.quorlite.replication.Member;
+import io.quorlite.replication.PeerAddress;
+import io.quorlite.replication.memory.MemoryGroup;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -26,7 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
 class SessionMemoryTest {
     private static final String NO_MEMORY = "53200";
     private static final String TOO_LARGE = "54000";
-    private static final String NUMBERS = "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < %d) ";
+    private static final String NUMBERS =
+            "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < %d) ";
 
     @TempDir
     Path directory;
@@ -79,7 +80,8 @@ class SessionMemoryTest {
         run(first, "BEGIN");
         query(first, "SELECT b FROM t");
 
-        assertThat(count(second, query(second, "SELECT t.b FROM t, (VALUES (1), (2), (3))"))).isEqualTo(1_800);
+        assertThat(count(second, query(second, "SELECT t.b FROM t, (VALUES (1), (2), (3))")))
+                .isEqualTo(1_800);
     }
 
     @Test
@@ -102,7 +104,10 @@ class SessionMemoryTest {
         assertFails(first, NUMBERS.formatted(200_000) + "SELECT mode(i) FROM n", TOO_LARGE);
         assertFails(first, NUMBERS.formatted(200_000) + "INSERT INTO t SELECT mode(i) FROM n", TOO_LARGE);
 
-        assertThat(query(first, NUMBERS.formatted(20_000) + "SELECT count(m) FROM (SELECT mode(i) m FROM n GROUP BY i)").rows().get(0)).containsExactly(20_000L);
+        assertThat(query(first, NUMBERS.formatted(20_000) + "SELECT count(m) FROM (SELECT mode(i) m FROM n GROUP BY i)")
+                        .rows()
+                        .get(0))
+                .containsExactly(20_000L);
     }
 
     @Test
@@ -125,7 +130,8 @@ class SessionMemoryTest {
     private static Page query(Session session, String sql) throws SessionException {
         Request whole = Request.of(sql);
         Request paged = new Request(sql, whole.parameters(), 10, 0, whole.transaction());
-        return Objects.requireNonNull(session.execute(paged).all().get(0).rows()).first();
+        return Objects.requireNonNull(session.execute(paged).all().get(0).rows())
+                .first();
     }
 
     private static int count(Session session, Page first) throws SessionException {
@@ -139,6 +145,8 @@ class SessionMemoryTest {
     }
 
     private static void assertFails(Session session, String sql, String state) {
-        assertThatThrownBy(() -> run(session, sql)).isInstanceOfSatisfying(SessionException.class, e -> assertThat(e.sqlState()).isEqualTo(state));
+        assertThatThrownBy(() -> run(session, sql))
+                .isInstanceOfSatisfying(
+                        SessionException.class, e -> assertThat(e.sqlState()).isEqualTo(state));
     }
 }

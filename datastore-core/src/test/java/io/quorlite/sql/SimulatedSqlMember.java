@@ -120,9 +120,16 @@ final class SimulatedSqlMember implements Replica {
         }
         memory = transaction.memory();
         if (transaction.isOver() || random.chance(0.2)) {
-            round.abandon(); } else {
- try { transaction.flush(); } catch (SqlFailure e) { throw new AssertionError("flush", e); }
- round.finish(); } }
+            round.abandon();
+        } else {
+            try {
+                transaction.flush();
+            } catch (SqlFailure e) {
+                throw new AssertionError("flush", e);
+            }
+            round.finish();
+        }
+    }
 
     private void run(OwnTransaction transaction, Drawn drawn, long now) {
         if (transaction.isOver()) {
@@ -133,8 +140,9 @@ final class SimulatedSqlMember implements Replica {
                     Arrays.stream(drawn.parameters()).map(SqlValue::of).toList();
             transaction.execute(replica.writer().traits(drawn.sql()), parameters, now, 0);
         } catch (SqlFailure expected) {
-            boolean rejected = expected.kind() == SqlFailure.Kind.REFUSED && StatementGenerator.HOSTILE.contains(drawn.sql());
- if (expected.kind() != SqlFailure.Kind.STATEMENT && !rejected) {
+            boolean rejected =
+                    expected.kind() == SqlFailure.Kind.REFUSED && StatementGenerator.HOSTILE.contains(drawn.sql());
+            if (expected.kind() != SqlFailure.Kind.STATEMENT && !rejected) {
                 throw new AssertionError(drawn.sql(), expected);
             }
         }

@@ -1,6 +1,4 @@
 package io.quorlite.sql;
-import java.util.Set;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -24,8 +22,10 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -296,32 +296,46 @@ class SqlDatabaseTest {
             }
 
             @Override
-            public boolean isSpent() { return false; }
+            public boolean isSpent() {
+                return false;
+            }
         };
         long timeoutNanos = TimeUnit.SECONDS.toNanos(30);
- Surroundings surroundings = new Surroundings((round, term, lost) -> lost.run(), timeoutNanos, timeoutNanos, () -> 0, () -> 0, () -> null, MemberOfGroup.THREADS, fatal::set, room);
- try (SqlDatabases all = new SqlDatabases(directory.resolve("follower"), surroundings)) {
- all.settle(Set.of(1L));
- SqlDatabase follower = Objects.requireNonNull(all.get(1));
- all.apply(log.get(0), 100, 1, 1);
- all.passed(1);
- follower.awaitApplied(1); failing.set(true);
- all.apply(log.get(1), 100, 2, 1);
- all.passed(2);
+        Surroundings surroundings = new Surroundings(
+                (round, term, lost) -> lost.run(),
+                timeoutNanos,
+                timeoutNanos,
+                () -> 0,
+                () -> 0,
+                () -> null,
+                MemberOfGroup.THREADS,
+                fatal::set,
+                room);
+        try (SqlDatabases all = new SqlDatabases(directory.resolve("follower"), surroundings)) {
+            all.settle(Set.of(1L));
+            SqlDatabase follower = Objects.requireNonNull(all.get(1));
+            all.apply(log.get(0), 100, 1, 1);
+            all.passed(1);
+            follower.awaitApplied(1);
+            failing.set(true);
+            all.apply(log.get(1), 100, 2, 1);
+            all.passed(2);
             while (!follower.lacksRoom() && fatal.get() == null) {
                 Thread.sleep(1);
             }
 
             assertThat(fatal.get()).isNull();
             assertThat(follower.needsCopy()).isFalse();
-            assertThat(follower.persist()).as("the index up to which the log may be compacted").isEqualTo(1);
+            assertThat(follower.persist())
+                    .as("the index up to which the log may be compacted")
+                    .isEqualTo(1);
             assertThatThrownBy(() -> follower.awaitApplied(1)).hasMessageContaining("made by a test");
 
- failing.set(false);
- all.takeUp(1);
- SqlDatabase reopened = Objects.requireNonNull(all.get(1));
- reopened.awaitApplied(2);
- assertThat(reopened.rounds()).isEqualTo(2);
+            failing.set(false);
+            all.takeUp(1);
+            SqlDatabase reopened = Objects.requireNonNull(all.get(1));
+            reopened.awaitApplied(2);
+            assertThat(reopened.rounds()).isEqualTo(2);
         }
     }
 

@@ -111,9 +111,10 @@ class SqlReplicaTest {
     void skipsCommittedGroupWhoseVirtualTableCannotWrite() throws Exception {
         commit("CREATE VIRTUAL TABLE ft USING fts4(x)");
         OwnRound drop = leader.begin(NOW);
- drop.begin(++seed, NOTHING).execute(StatementTraits.of(StatementTraits.Role.WRITE, "DROP TABLE ft_segments"), List.of(), NOW, 0);
- drop.finish();
- settle(leader.seal());
+        drop.begin(++seed, NOTHING)
+                .execute(StatementTraits.of(StatementTraits.Role.WRITE, "DROP TABLE ft_segments"), List.of(), NOW, 0);
+        drop.finish();
+        settle(leader.seal());
         SqlRound poisoned = make("INSERT INTO t(b) VALUES ('lost')", "INSERT INTO ft VALUES ('a b')");
 
         leader.meet(poisoned, 4, 1);

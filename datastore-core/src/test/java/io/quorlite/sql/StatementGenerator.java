@@ -33,13 +33,16 @@ final class StatementGenerator {
             List.of("event(what)", "part(weight)", "item(amount DESC, name)", "event(chance)");
 
     /** Statements that stopped or crashed a member in version 0.2. */
- static final List<String> HOSTILE = List.of("RELEASE '_quorlite'", "ROLLBACK TO '_quorlite'", "DROP TABLE word_idx",
- "CREATE TRIGGER word_loop BEFORE INSERT ON word_data BEGIN SELECT raise(ABORT, 'no'); END",
- "INSERT INTO event(what) SELECT replicate('x', 4294967297)",
- "INSERT INTO event(chance) SELECT upper_quartile(id) FROM part",
- "UPDATE pair SET note = length(a" + "||a".repeat(989) + ") WHERE a = 1");
+    static final List<String> HOSTILE = List.of(
+            "RELEASE '_quorlite'",
+            "ROLLBACK TO '_quorlite'",
+            "DROP TABLE word_idx",
+            "CREATE TRIGGER word_loop BEFORE INSERT ON word_data BEGIN SELECT raise(ABORT, 'no'); END",
+            "INSERT INTO event(what) SELECT replicate('x', 4294967297)",
+            "INSERT INTO event(chance) SELECT upper_quartile(id) FROM part",
+            "UPDATE pair SET note = length(a" + "||a".repeat(989) + ") WHERE a = 1");
 
- private final Simulation random;
+    private final Simulation random;
 
     StatementGenerator(Simulation random) {
         this.random = random;

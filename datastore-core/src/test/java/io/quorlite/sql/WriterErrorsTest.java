@@ -1,18 +1,27 @@
 package io.quorlite.sql;
-import java.util.List;
-import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.sql.SqlFailure.Kind;
+import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An SQL error on the leader fails its transaction, stays out of the log, and leaves the database writable. */
 class WriterErrorsTest extends LeaderInTest {
     @ParameterizedTest
-    @ValueSource(strings = {"RELEASE '_quorlite'", "RELEASE SAVEPOINT '_QuorLite'", "RELEASE \"_quorlite\"", "RELEASE [_quorlite]", "RELEASE `_quorlite`", "ROLLBACK TO '_quorlite'", "SAVEPOINT '_quorlite'"})
+    @ValueSource(
+            strings = {
+                "RELEASE '_quorlite'",
+                "RELEASE SAVEPOINT '_QuorLite'",
+                "RELEASE \"_quorlite\"",
+                "RELEASE [_quorlite]",
+                "RELEASE `_quorlite`",
+                "ROLLBACK TO '_quorlite'",
+                "SAVEPOINT '_quorlite'"
+            })
     void rejectsReservedSavepointInAnyQuoting(String sql) throws Exception {
         Turn turn = turn();
         run(turn, "INSERT INTO t(b) VALUES ('kept')");
@@ -25,15 +34,17 @@ class WriterErrorsTest extends LeaderInTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {
-        "DROP TABLE f4_segments",
-        "DROP TABLE IF EXISTS main.'F5_config'",
-        "DROP TABLE [r_node]",
-        "ALTER TABLE f4_segdir RENAME TO other",
-        "ALTER TABLE t ADD COLUMN c REFERENCES t REFERENCES f5_data",
-        "CREATE UNIQUE INDEX i ON f5_idx(pgno)",
-        "CREATE TABLE c(a REFERENCES f5_data ON DELETE CASCADE)",
-        "CREATE TRIGGER g BEFORE INSERT ON main.f5_idx BEGIN SELECT raise(ABORT, 'no'); END"})
+    @ValueSource(
+            strings = {
+                "DROP TABLE f4_segments",
+                "DROP TABLE IF EXISTS main.'F5_config'",
+                "DROP TABLE [r_node]",
+                "ALTER TABLE f4_segdir RENAME TO other",
+                "ALTER TABLE t ADD COLUMN c REFERENCES t REFERENCES f5_data",
+                "CREATE UNIQUE INDEX i ON f5_idx(pgno)",
+                "CREATE TABLE c(a REFERENCES f5_data ON DELETE CASCADE)",
+                "CREATE TRIGGER g BEFORE INSERT ON main.f5_idx BEGIN SELECT raise(ABORT, 'no'); END"
+            })
     void rejectsSchemaChangeOfShadowTable(String sql) throws Exception {
         Turn turn = turn();
         run(turn, "CREATE VIRTUAL TABLE f4 USING fts4(x)");
@@ -81,7 +92,8 @@ class WriterErrorsTest extends LeaderInTest {
         replica.writer().schemaChanged();
     }
 
-    @Test void flushesVirtualTableThatATriggerWrites() throws Exception {
+    @Test
+    void flushesVirtualTableThatATriggerWrites() throws Exception {
         write("CREATE VIRTUAL TABLE ft USING fts4(x)");
         write("CREATE TRIGGER g AFTER INSERT ON t BEGIN INSERT INTO ft VALUES (new.b); END");
         write("INSERT INTO t(b) VALUES ('a b')");
@@ -97,12 +109,11 @@ class WriterErrorsTest extends LeaderInTest {
         write("INSERT INTO t(b) VALUES ('last')");
         write("UPDATE t SET a = 9223372036854775807");
         write("CREATE TABLE counter(a INTEGER PRIMARY KEY AUTOINCREMENT)");
- write("INSERT INTO sqlite_sequence VALUES ('counter', 9223372036854775807)"); // the next INSERT causes a replay
- Turn turn = turn();
+        write("INSERT INTO sqlite_sequence VALUES ('counter', 9223372036854775807)"); // the next INSERT causes a replay
+        Turn turn = turn();
         run(turn, "INSERT INTO t(b) VALUES ('random') RETURNING a");
 
-        assertThatThrownBy(() -> run(turn, "INSERT INTO counter VALUES (NULL)"))
-                .satisfies(kind(Kind.CONFLICT));
+        assertThatThrownBy(() -> run(turn, "INSERT INTO counter VALUES (NULL)")).satisfies(kind(Kind.CONFLICT));
 
         assertThat(transactions.isOver(turn)).isTrue();
         write("INSERT INTO t VALUES (1, 'next')");

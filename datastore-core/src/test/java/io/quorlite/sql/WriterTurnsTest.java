@@ -100,15 +100,15 @@ class WriterTurnsTest extends LeaderInTest {
             statement.execute("ROLLBACK"); // as if the disk had failed: nobody can undo or keep a part of it now
         }
         if (ends) { // the group is discarded, and the next transaction starts a new one
- assertThatThrownBy(() -> transactions.commit(last)).satisfies(kind(Kind.CONFLICT));
- assertThatThrownBy(first::get).cause().satisfies(kind(Kind.CONFLICT));
- commit(log.take());
- waits.get();
- assertThat(rows("SELECT b FROM t ORDER BY a")).containsExactly("held", "waits");
- requireSameElsewhere();
- return;
- }
- limitGroupWait();
+            assertThatThrownBy(() -> transactions.commit(last)).satisfies(kind(Kind.CONFLICT));
+            assertThatThrownBy(first::get).cause().satisfies(kind(Kind.CONFLICT));
+            commit(log.take());
+            waits.get();
+            assertThat(rows("SELECT b FROM t ORDER BY a")).containsExactly("held", "waits");
+            requireSameElsewhere();
+            return;
+        }
+        limitGroupWait();
         assertThatThrownBy(first::get).hasCauseInstanceOf(SqlFailure.class);
         assertThatThrownBy(waits::get).hasCauseInstanceOf(SqlFailure.class);
         turns.close();

@@ -304,7 +304,9 @@ final class Conversation {
             SessionException cause = broken;
             throw Failures.of(
                     Condition.CLOSED,
-                    cause == null ? "the connection is closed" : "the connection was closed by an earlier error: " + cause.getMessage());
+                    cause == null
+                            ? "the connection is closed"
+                            : "the connection was closed by an earlier error: " + cause.getMessage());
         }
     }
 

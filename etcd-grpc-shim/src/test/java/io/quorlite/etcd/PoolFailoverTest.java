@@ -1,13 +1,13 @@
 package io.quorlite.etcd;
-import io.quorlite.testing.Full;
-import io.quorlite.testing.RealTime;
-import io.quorlite.testing.SafetyVerdict;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
+import io.quorlite.testing.Full;
+import io.quorlite.testing.RealTime;
+import io.quorlite.testing.SafetyVerdict;
 import io.quorlite.testkit.TestCluster;
 import io.quorlite.testkit.TestMember;
 import java.sql.Connection;
@@ -55,7 +55,8 @@ class PoolFailoverTest {
             try (EtcdServer first = serve(follower);
                     EtcdServer second = serve(survivor);
                     HikariDataSource pool = pool(first, second);
-                    Connection embedded = follower.store().databases().dataSource("app").getConnection()) {
+                    Connection embedded =
+                            follower.store().databases().dataSource("app").getConnection()) {
                 execute(embedded, "CREATE TABLE t(id PRIMARY KEY)");
                 embedded.setAutoCommit(false);
                 execute(embedded, "INSERT INTO t VALUES ('embedded')");
@@ -73,7 +74,9 @@ class PoolFailoverTest {
                 for (Future<Void> client : clients) {
                     client.get(60, TimeUnit.SECONDS);
                 }
-                assertThat(catchThrowableOfType(SQLException.class, embedded::commit).getSQLState()).isEqualTo("08001");
+                assertThat(catchThrowableOfType(SQLException.class, embedded::commit)
+                                .getSQLState())
+                        .isEqualTo("08001");
                 assertThat(embedded.isClosed()).isTrue();
                 rolledBack.add("embedded");
                 assertThat(rows(survivor)).containsAll(committed).doesNotContainAnyElementsOf(rolledBack);
@@ -84,7 +87,9 @@ class PoolFailoverTest {
     }
 
     private static EtcdServer serve(TestMember member) throws Exception {
-        return EtcdServer.start(member.store(), EtcdServerConfig.builder().listen("127.0.0.1", 0).build());
+        return EtcdServer.start(
+                member.store(),
+                EtcdServerConfig.builder().listen("127.0.0.1", 0).build());
     }
 
     private static HikariDataSource pool(EtcdServer first, EtcdServer second) {
@@ -129,7 +134,8 @@ class PoolFailoverTest {
 
     private static List<String> rows(TestMember member) throws SQLException {
         List<String> ids = new ArrayList<>();
-        try (Connection connection = member.store().databases().dataSource("app").getConnection();
+        try (Connection connection =
+                        member.store().databases().dataSource("app").getConnection();
                 Statement statement = connection.createStatement();
                 ResultSet rows = statement.executeQuery("SELECT id FROM t")) {
             while (rows.next()) {

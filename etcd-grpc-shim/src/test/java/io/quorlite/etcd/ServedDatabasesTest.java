@@ -83,8 +83,9 @@ class ServedDatabasesTest {
             }
             threads.shutdown();
             for (int first = 0; first < hosts.size(); first++) {
- check(hosts, first);
- } } finally {
+                check(hosts, first);
+            }
+        } finally {
             servers.values().forEach(EtcdServer::close);
         }
     }
@@ -158,11 +159,11 @@ class ServedDatabasesTest {
     }
 
     /** Reads several pages in a transaction, which a follower fetches from the leader. */
- private void check(List<String> hosts, int first) throws SQLException {
+    private void check(List<String> hosts, int first) throws SQLException {
         try (Connection connection = connect(hosts, first);
                 Statement statement = connection.createStatement()) {
             statement.setFetchSize(ENOUGH / 2);
-Set<String> done = new HashSet<>();
+            Set<String> done = new HashSet<>();
             try (ResultSet rows = statement.executeQuery("SELECT id FROM done")) {
                 while (rows.next()) {
                     done.add(rows.getString(1));

@@ -81,7 +81,7 @@ class RemoteMistakesTest {
             server.close();
             SQLException lost = catchThrowableOfType(SQLException.class, () -> statement.execute("SELECT 1"));
             assertThat(lost.getSQLState()).isEqualTo("08001");
- assertThat(connection.isClosed()).isTrue();
+            assertThat(connection.isClosed()).isTrue();
             assertThat(connection.isValid(1)).isFalse();
         }
         assertThat(refused(url).getMessage()).contains("refused", ";");

@@ -245,7 +245,8 @@ public final class RemoteSession implements Session {
         }
         // The statement of a result may have been committed before a later page of the result is lost.
         String outcome = step instanceof Fetch ? "" : ", and nothing was committed";
-        return new SessionException(Condition.UNREACHABLE, failure.getMessage() + "; the connection is closed" + outcome);
+        return new SessionException(
+                Condition.UNREACHABLE, failure.getMessage() + "; the connection is closed" + outcome);
     }
 
     /** There is no transaction any more. */
@@ -279,7 +280,7 @@ public final class RemoteSession implements Session {
     @Override
     public Page fetch(long cursor, int rows) throws SessionException {
         long hosted = atHost(cursor);
- if (hosted == Page.END) {
+        if (hosted == Page.END) {
             throw cursorEnded();
         }
         return numbered(call(new Fetch(hosted, rows), 0, SessionAnswer::page));
@@ -289,10 +290,10 @@ public final class RemoteSession implements Session {
     @Override
     public void discard(long cursor) {
         long hosted = atHost(cursor);
- if (!closed && hosted != Page.END) {
- discarded.add(hosted);
- var unused = carrier.ask(Ask.discard(id, hosted));
- }
+        if (!closed && hosted != Page.END) {
+            discarded.add(hosted);
+            var unused = carrier.ask(Ask.discard(id, hosted));
+        }
     }
 
     /** The host hears of it with the next call. */

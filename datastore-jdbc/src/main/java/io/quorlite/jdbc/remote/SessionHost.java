@@ -1,7 +1,7 @@
 package io.quorlite.jdbc.remote;
-import io.quorlite.jdbc.session.LargeStack;
 
 import io.quorlite.jdbc.session.Condition;
+import io.quorlite.jdbc.session.LargeStack;
 import io.quorlite.jdbc.session.SessionException;
 import io.quorlite.jdbc.session.SessionSource;
 import java.util.Set;
@@ -52,7 +52,7 @@ public final class SessionHost implements AutoCloseable {
         this.databases = databases;
         this.limits = limits;
         this.nanoClock = nanoClock;
-        
+
         this.threads = new ThreadPoolExecutor(
                 0,
                 THREADS_A_SESSION * limits.sessionsMax() + THREADS_RETURNING,

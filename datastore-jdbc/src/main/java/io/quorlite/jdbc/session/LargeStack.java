@@ -20,7 +20,8 @@ public final class LargeStack {
     private static final long IDLE_SECONDS = 10;
 
     /** Has at most one busy thread for each waiting caller. */
-    private static final Executor POOL = new ThreadPoolExecutor(0, Integer.MAX_VALUE, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), threads("sql-stack"));
+    private static final Executor POOL = new ThreadPoolExecutor(
+            0, Integer.MAX_VALUE, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), threads("sql-stack"));
 
     private LargeStack() {}
 
@@ -83,7 +84,9 @@ public final class LargeStack {
         private @Nullable Thread worker; // guarded by this, as is the next field
         private boolean interrupted;
 
-        Handoff(Task<T, E> task) { this.task = task; }
+        Handoff(Task<T, E> task) {
+            this.task = task;
+        }
 
         @Override
         public void run() {

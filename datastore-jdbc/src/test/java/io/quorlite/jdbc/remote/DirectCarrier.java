@@ -70,7 +70,7 @@ final class DirectCarrier implements Carrier {
     @Override
     public synchronized CompletableFuture<byte[]> ask(byte[] message) {
         Fate fate = ended ? Fate.NOT_SENT : fates.isEmpty() ? otherwise : fates.remove();
- ended |= endsAtFirstLoss && fate != Fate.DELIVERED;
+        ended |= endsAtFirstLoss && fate != Fate.DELIVERED;
         if (fate == Fate.LATE) {
             late.add(message);
         }

@@ -1,5 +1,4 @@
 package io.quorlite.jdbc.remote;
-import io.quorlite.testing.SafetyVerdict;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -9,6 +8,7 @@ import io.quorlite.jdbc.remote.DirectCarrier.Fate;
 import io.quorlite.jdbc.session.Session;
 import io.quorlite.jdbc.session.SessionSource;
 import io.quorlite.jdbc.session.SqliteDatabase;
+import io.quorlite.testing.SafetyVerdict;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -43,16 +43,17 @@ class LostConnectionTest {
         host = new SessionHost((name, create) -> database, new HostLimits(9, 8 << 20, Duration.ofMinutes(5)));
         carrier = new DirectCarrier(host.connect(), 0, 60_000);
         connection = new QuorliteDataSource(new SessionSource() {
-            @Override
-            public Session open() {
-                return new RemoteSession(carrier, "test.db", true);
-            }
+                    @Override
+                    public Session open() {
+                        return new RemoteSession(carrier, "test.db", true);
+                    }
 
-            @Override
-            public String url() {
-                return database.url();
-            }
-        }).getConnection();
+                    @Override
+                    public String url() {
+                        return database.url();
+                    }
+                })
+                .getConnection();
         statement = connection.createStatement();
         statement.execute("CREATE TABLE t(a)");
     }
@@ -85,7 +86,8 @@ class LostConnectionTest {
         "false, INSERT INTO t VALUES (1), NOT_SENT,   08001, 08003",
         "false, INSERT INTO t VALUES (1), REPLY_LOST, 08001, 08003"
     })
-    void statementClosesConnection(boolean autoCommit, String sql, Fate fate, String first, String later) throws SQLException {
+    void statementClosesConnection(boolean autoCommit, String sql, Fate fate, String first, String later)
+            throws SQLException {
         connection.setAutoCommit(autoCommit);
         carrier.endAtFirstLoss();
         carrier.next(fate);

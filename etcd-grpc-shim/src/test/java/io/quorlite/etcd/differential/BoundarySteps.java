@@ -26,13 +26,19 @@ final class BoundarySteps {
         List<Step> steps = new ArrayList<>();
         // etcd caches the hashes of earlier compactions, so the revision before the compacted one must be new as well.
         steps.add(call(put("a")));
-        steps.add(call(random.nextBoolean() ? put("a") : DeleteRangeRequest.newBuilder().setKey(Steps.key("a")).build()));
+        steps.add(call(
+                random.nextBoolean()
+                        ? put("a")
+                        : DeleteRangeRequest.newBuilder().setKey(Steps.key("a")).build()));
         int later = random.nextInt(2);
         if (later > 0) {
             steps.add(call(put("b")));
         }
         boolean physical = random.nextBoolean();
-        steps.add(new Step.Call(revision -> CompactionRequest.newBuilder().setRevision(revision - later).setPhysical(physical).build()));
+        steps.add(new Step.Call(revision -> CompactionRequest.newBuilder()
+                .setRevision(revision - later)
+                .setPhysical(physical)
+                .build()));
 
         List<Step> probes = new ArrayList<>();
         for (int offset = -1; offset <= 1; offset++) {
@@ -41,7 +47,8 @@ final class BoundarySteps {
             probes.add(new Step.Call(revision -> range(revision + ahead)));
             probes.add(new Step.Call(revision -> txn(revision + ahead)));
             probes.add(new Step.Call(revision -> hash(revision + ahead)));
-            probes.add(new Step.Watch(revision -> watch(revision + ahead).setPrevKv(prevKv).build()));
+            probes.add(new Step.Watch(
+                    revision -> watch(revision + ahead).setPrevKv(prevKv).build()));
         }
         Collections.shuffle(probes, random);
         steps.addAll(probes);
@@ -54,15 +61,24 @@ final class BoundarySteps {
     }
 
     static PutRequest put(String key) {
-        return PutRequest.newBuilder().setKey(Steps.key(key)).setValue(Steps.key("boundary")).build();
+        return PutRequest.newBuilder()
+                .setKey(Steps.key(key))
+                .setValue(Steps.key("boundary"))
+                .build();
     }
 
     static RangeRequest range(long revision) {
-        return RangeRequest.newBuilder().setKey(Steps.key("a")).setRangeEnd(Steps.key("z")).setRevision(revision).build();
+        return RangeRequest.newBuilder()
+                .setKey(Steps.key("a"))
+                .setRangeEnd(Steps.key("z"))
+                .setRevision(revision)
+                .build();
     }
 
     static TxnRequest txn(long revision) {
-        return TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder().setRequestRange(range(revision))).build();
+        return TxnRequest.newBuilder()
+                .addSuccess(RequestOp.newBuilder().setRequestRange(range(revision)))
+                .build();
     }
 
     static HashKVRequest hash(long revision) {
@@ -70,6 +86,9 @@ final class BoundarySteps {
     }
 
     static WatchCreateRequest.Builder watch(long revision) {
-        return WatchCreateRequest.newBuilder().setKey(Steps.key("a")).setRangeEnd(Steps.key("z")).setStartRevision(revision);
+        return WatchCreateRequest.newBuilder()
+                .setKey(Steps.key("a"))
+                .setRangeEnd(Steps.key("z"))
+                .setStartRevision(revision);
     }
 }

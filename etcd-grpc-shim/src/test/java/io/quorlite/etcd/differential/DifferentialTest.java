@@ -55,9 +55,9 @@ class DifferentialTest {
     private static final int TURNS_EVERY = 4;
 
     /** One sequence in this many ends with requests at the boundary of a compaction. */
- private static final int BOUNDARY_EVERY = 8;
+    private static final int BOUNDARY_EVERY = 8;
 
-private static final int TRIES = 20;
+    private static final int TRIES = 20;
 
     /** The number of sequences in one try. */
     private static final int BATCH = SEQUENCES / TRIES;
@@ -157,10 +157,10 @@ private static final int TRIES = 20;
             sequence.addAll(new OperatorSteps(turns).steps());
         }
         Random boundary = new Random(random.nextLong());
- if (boundary.nextInt(BOUNDARY_EVERY) == 0) {
- sequence.addAll(new BoundarySteps(boundary).steps());
- }
- return sequence;
+        if (boundary.nextInt(BOUNDARY_EVERY) == 0) {
+            sequence.addAll(new BoundarySteps(boundary).steps());
+        }
+        return sequence;
     }
 
     @Provide

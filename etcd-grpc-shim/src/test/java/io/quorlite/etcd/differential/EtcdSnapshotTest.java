@@ -1,6 +1,4 @@
 package io.quorlite.etcd.differential;
-import io.quorlite.etcd.proto.rpc.AlarmRequest;
-import io.quorlite.backup.RestoreOptions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -10,6 +8,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.quorlite.backup.Backup;
 import io.quorlite.backup.EtcdSnapshot;
+import io.quorlite.backup.RestoreOptions;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.ReadLevel;
@@ -18,6 +17,7 @@ import io.quorlite.etcd.EtcdServer;
 import io.quorlite.etcd.EtcdServerConfig;
 import io.quorlite.etcd.TokenSettings;
 import io.quorlite.etcd.proto.auth.Permission;
+import io.quorlite.etcd.proto.rpc.AlarmRequest;
 import io.quorlite.etcd.proto.rpc.AuthEnableRequest;
 import io.quorlite.etcd.proto.rpc.AuthRoleAddRequest;
 import io.quorlite.etcd.proto.rpc.AuthRoleGrantPermissionRequest;
@@ -267,60 +267,71 @@ class EtcdSnapshotTest {
     }
 
     /** Compares the first requests after a restore with those to an etcd that restored the same snapshot with the same bump. */
- @Test
- void requestsAtTheRestoredRevisionMatchEtcd() throws Exception {
- long bump = 5_000_000;
- Path etcdFolder = folder.resolve("etcd bumped");
- RealEtcd.run("etcdutl", "snapshot", "restore", snapshot.toString(), "--data-dir", etcdFolder.resolve("data").toString(), "--bump-revision", Long.toString(bump), "--mark-compacted");
- List<String> expected;
- try (RealEtcd etcd = RealEtcd.start(etcdFolder); Peer peer = new Peer("etcd", etcd.port())) {
- expected = boundaryFacts(peer);
- }
+    @Test
+    void requestsAtTheRestoredRevisionMatchEtcd() throws Exception {
+        long bump = 5_000_000;
+        Path etcdFolder = folder.resolve("etcd bumped");
+        RealEtcd.run(
+                "etcdutl",
+                "snapshot",
+                "restore",
+                snapshot.toString(),
+                "--data-dir",
+                etcdFolder.resolve("data").toString(),
+                "--bump-revision",
+                Long.toString(bump),
+                "--mark-compacted");
+        List<String> expected;
+        try (RealEtcd etcd = RealEtcd.start(etcdFolder);
+                Peer peer = new Peer("etcd", etcd.port())) {
+            expected = boundaryFacts(peer);
+        }
 
- DatastoreConfig fresh = DatastoreConfig.inDirectory(folder.resolve("bumped"));
- Datastore.restore(snapshot, fresh, 0, bump);
- try (Datastore store = Datastore.open(fresh)) {
- assertThat(boundaryFacts(store)).as("a new cluster").isEqualTo(expected);
- }
- try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve("running")))) {
- store.checkLinearizable().get(30, TimeUnit.SECONDS);
- store.restoreCluster(snapshot, new RestoreOptions(true, false, false, bump), bytes -> {});
- assertThat(boundaryFacts(store)).as("a running cluster").isEqualTo(expected);
- }
- }
+        DatastoreConfig fresh = DatastoreConfig.inDirectory(folder.resolve("bumped"));
+        Datastore.restore(snapshot, fresh, 0, bump);
+        try (Datastore store = Datastore.open(fresh)) {
+            assertThat(boundaryFacts(store)).as("a new cluster").isEqualTo(expected);
+        }
+        try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve("running")))) {
+            store.checkLinearizable().get(30, TimeUnit.SECONDS);
+            store.restoreCluster(snapshot, new RestoreOptions(true, false, false, bump), bytes -> {});
+            assertThat(boundaryFacts(store)).as("a running cluster").isEqualTo(expected);
+        }
+    }
 
- private static List<String> boundaryFacts(Datastore store) throws Exception {
- try (EtcdServer server = EtcdServer.start(store, config()); Peer peer = new Peer("quorlite", server.port())) {
- peer.awaitReady(30);
- return boundaryFacts(peer);
- }
- }
+    private static List<String> boundaryFacts(Datastore store) throws Exception {
+        try (EtcdServer server = EtcdServer.start(store, config());
+                Peer peer = new Peer("quorlite", server.port())) {
+            peer.awaitReady(30);
+            return boundaryFacts(peer);
+        }
+    }
 
- /** Returns the responses to reads, hashes and watches at the current revision and its neighbours, before and after a write. */
- private static List<String> boundaryFacts(Peer peer) throws InterruptedException {
- long restored = peer.revision();
- List<String> responses = new ArrayList<>();
- try (WatchTranscript watches = new WatchTranscript(peer)) {
- for (int writes = 0; writes < 2; writes++) {
- for (long revision = restored - 1; revision <= restored + 1; revision++) {
- watches.create(BoundarySteps.watch(revision).setPrevKv(true).build());
- responses.add(peer.call(BoundarySteps.range(revision)));
- responses.add(peer.call(BoundarySteps.hash(revision)));
- }
- watches.awaitCreations();
- watches.awaitCancelled(3L * writes);
- responses.add(peer.call(BoundarySteps.put("a")));
- }
- for (long watch : new long[] {1, 2, 4, 5}) {
- watches.awaitRevision(watch, restored + 2);
- }
- responses.add(watches.text());
- }
- responses.add(peer.call(AlarmRequest.getDefaultInstance()));
- return responses;
- }
+    /** Returns the responses to reads, hashes and watches at the current revision and its neighbours, before and after a write. */
+    private static List<String> boundaryFacts(Peer peer) throws InterruptedException {
+        long restored = peer.revision();
+        List<String> responses = new ArrayList<>();
+        try (WatchTranscript watches = new WatchTranscript(peer)) {
+            for (int writes = 0; writes < 2; writes++) {
+                for (long revision = restored - 1; revision <= restored + 1; revision++) {
+                    watches.create(BoundarySteps.watch(revision).setPrevKv(true).build());
+                    responses.add(peer.call(BoundarySteps.range(revision)));
+                    responses.add(peer.call(BoundarySteps.hash(revision)));
+                }
+                watches.awaitCreations();
+                watches.awaitCancelled(3L * writes);
+                responses.add(peer.call(BoundarySteps.put("a")));
+            }
+            for (long watch : new long[] {1, 2, 4, 5}) {
+                watches.awaitRevision(watch, restored + 2);
+            }
+            responses.add(watches.text());
+        }
+        responses.add(peer.call(AlarmRequest.getDefaultInstance()));
+        return responses;
+    }
 
- /** Its revisions go on later, as after any restoration; what keys say of themselves stays. */
+    /** Its revisions go on later, as after any restoration; what keys say of themselves stays. */
     @Test
     void aSnapshotOfEtcdIsRestored() throws Exception {
         DatastoreConfig config = DatastoreConfig.builder(folder.resolve("node")).build();

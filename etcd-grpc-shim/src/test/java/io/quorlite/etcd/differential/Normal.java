@@ -1,11 +1,11 @@
 package io.quorlite.etcd.differential;
-import io.quorlite.etcd.proto.rpc.HashKVResponse;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
 import io.quorlite.etcd.proto.rpc.AlarmMember;
 import io.quorlite.etcd.proto.rpc.AlarmResponse;
+import io.quorlite.etcd.proto.rpc.HashKVResponse;
 import io.quorlite.etcd.proto.rpc.LeaseLeasesResponse;
 import io.quorlite.etcd.proto.rpc.LeaseStatus;
 import io.quorlite.etcd.proto.rpc.LeaseTimeToLiveResponse;
@@ -46,7 +46,8 @@ final class Normal {
             alarms.clearAlarms().addAllAlarms(sorted);
         }
         if (answer instanceof HashKVResponse.Builder hash) {
-            // The algorithms differ. At the compacted revision, etcd may return the hash that its compaction computed, with
+            // The algorithms differ. At the compacted revision, etcd may return the hash that its compaction computed,
+            // with
             // the previous compacted revision. Only etcd 3.6 reports the hashed revision.
             hash.clearHash().clearCompactRevision().clearHashRevision();
         }

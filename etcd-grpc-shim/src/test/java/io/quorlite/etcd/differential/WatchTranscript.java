@@ -99,10 +99,12 @@ final class WatchTranscript implements AutoCloseable {
     }
 
     synchronized void awaitCancelled(long watch) throws InterruptedException {
- await(() -> said.getOrDefault(watch, List.of()).stream().anyMatch(line -> line.startsWith("cancelled")), "the cancellation of watch " + watch);
- }
+        await(
+                () -> said.getOrDefault(watch, List.of()).stream().anyMatch(line -> line.startsWith("cancelled")),
+                "the cancellation of watch " + watch);
+    }
 
- /** Waits until every creation was answered, so that what is written next is behind it on both servers. */
+    /** Waits until every creation was answered, so that what is written next is behind it on both servers. */
     synchronized void awaitCreations() throws InterruptedException {
         await(() -> answeredCreations == creations, "answers to " + creations + " creations, not " + answeredCreations);
     }

@@ -96,11 +96,11 @@ public final class Worker implements AutoCloseable {
     }
 
     /** Sends the following calls to the node with the next number. */
- public void goToNext() {
- node = (node + 1) % cluster.size();
- }
+    public void goToNext() {
+        node = (node + 1) % cluster.size();
+    }
 
- /** Its connection to the SQL database. */
+    /** Its connection to the SQL database. */
     public SqlClient sql() {
         return sql;
     }

@@ -155,7 +155,8 @@ public final class Run {
     }
 
     /** Load and faults, until the time is over. */
-    private void harm(FaultCluster cluster, HistoryRecorder history, Watching watching) throws IOException, InterruptedException {
+    private void harm(FaultCluster cluster, HistoryRecorder history, Watching watching)
+            throws IOException, InterruptedException {
         history.phase("load");
         Crew crew = new Crew();
         for (int i = 0; i < WORKERS; i++) {

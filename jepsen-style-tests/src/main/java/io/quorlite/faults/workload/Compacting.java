@@ -8,7 +8,7 @@ import io.quorlite.faults.history.StoreRequest;
 public final class Compacting {
     private static final int KEPT_MIN = 300;
     private static final int KEPT_MAX = 900;
- private static final int PROBED_KEYS = 10;
+    private static final int PROBED_KEYS = 10;
 
     private final Worker worker;
 
@@ -18,30 +18,32 @@ public final class Compacting {
 
     /** One compaction, where there is something to compact. */
     public void step() throws InterruptedException {
- compact(0);
- }
+        compact(0);
+    }
 
- /** Compacts as {@link #step} does, and then reads, hashes and watches at the compacted revision and at its neighbours. */
- public void stepAndProbe(Watching watching) throws InterruptedException {
- // A short run never has KEPT_MIN revisions. The watches that record the log have already passed this revision.
- long compacted = compact(watching.heardByAll() / 4);
- if (compacted == 0) {
- return;
- }
- watching.watchAround(compacted);
- for (long revision = compacted - 1; revision <= compacted + 1; revision++) {
- worker.call(new StoreRequest.Range(KeyRange.ALL, revision, PROBED_KEYS, false, false));
- worker.call(new StoreRequest.HashKv(revision));
- }
- worker.goToNext();
- worker.call(new StoreRequest.HashKv(compacted)); // for the comparison between members
- }
+    /** Compacts as {@link #step} does, and then reads, hashes and watches at the compacted revision and at its neighbours. */
+    public void stepAndProbe(Watching watching) throws InterruptedException {
+        // A short run never has KEPT_MIN revisions. The watches that record the log have already passed this revision.
+        long compacted = compact(watching.heardByAll() / 4);
+        if (compacted == 0) {
+            return;
+        }
+        watching.watchAround(compacted);
+        for (long revision = compacted - 1; revision <= compacted + 1; revision++) {
+            worker.call(new StoreRequest.Range(KeyRange.ALL, revision, PROBED_KEYS, false, false));
+            worker.call(new StoreRequest.HashKv(revision));
+        }
+        worker.goToNext();
+        worker.call(new StoreRequest.HashKv(compacted)); // for the comparison between members
+    }
 
- /** Compacts to {@code revisionMin} at least. Returns the revision of the acknowledged compaction, or 0 if there was none. */
- private long compact(long revisionMin) throws InterruptedException {
+    /** Compacts to {@code revisionMin} at least. Returns the revision of the acknowledged compaction, or 0 if there was none. */
+    private long compact(long revisionMin) throws InterruptedException {
         Worker.Result read = worker.call(new StoreRequest.Range(KeyRange.single("no-such-key"), 0, 0, true, false));
         long revision = read.isOk()
-                ? Math.max(revisionMin, read.range().revision() - KEPT_MIN - worker.random().nextInt(KEPT_MAX - KEPT_MIN))
+                ? Math.max(
+                        revisionMin,
+                        read.range().revision() - KEPT_MIN - worker.random().nextInt(KEPT_MAX - KEPT_MIN))
                 : 0;
         return revision > 1 && worker.call(new StoreRequest.Compact(revision)).isOk() ? revision : 0;
     }

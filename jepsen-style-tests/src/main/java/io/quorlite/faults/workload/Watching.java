@@ -1,5 +1,4 @@
 package io.quorlite.faults.workload;
-import java.util.concurrent.atomic.AtomicLong;
 
 import io.quorlite.faults.client.RecordedWatch;
 import io.quorlite.faults.client.Worker;
@@ -10,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The watches of a run. On each node one tells of everything from the first revision on, and is asked for anew where it
@@ -28,9 +28,9 @@ public final class Watching {
     private final List<RecordedWatch> everything = new ArrayList<>();
     private final List<RecordedWatch> others = new ArrayList<>();
     private final List<RecordedWatch> atBoundary = new ArrayList<>();
- private final AtomicLong newlyCompacted = new AtomicLong();
- private volatile long heardByAll;
-private int looks;
+    private final AtomicLong newlyCompacted = new AtomicLong();
+    private volatile long heardByAll;
+    private int looks;
 
     /**
      * @param ranges what the others are on
@@ -55,16 +55,17 @@ private int looks;
         }
         looks++;
         others.removeIf(RecordedWatch::isOver);
- atBoundary.removeIf(RecordedWatch::isOver);
- heardByAll = everything.stream().mapToLong(RecordedWatch::heardTo).min().orElse(0);
- long compacted = newlyCompacted.getAndSet(0);
- if (more && compacted > 0) {
- atBoundary.forEach(RecordedWatch::cancel);
- for (long start = compacted - 1; start <= compacted + 1; start++) {
- WatchSpec spec = new WatchSpec(ranges.get(random.nextInt(ranges.size())), start, random.nextBoolean(), false, false, false);
- atBoundary.add(RecordedWatch.open(history, cluster.client(random.nextInt(cluster.size())), spec));
- }
- }
+        atBoundary.removeIf(RecordedWatch::isOver);
+        heardByAll = everything.stream().mapToLong(RecordedWatch::heardTo).min().orElse(0);
+        long compacted = newlyCompacted.getAndSet(0);
+        if (more && compacted > 0) {
+            atBoundary.forEach(RecordedWatch::cancel);
+            for (long start = compacted - 1; start <= compacted + 1; start++) {
+                WatchSpec spec = new WatchSpec(
+                        ranges.get(random.nextInt(ranges.size())), start, random.nextBoolean(), false, false, false);
+                atBoundary.add(RecordedWatch.open(history, cluster.client(random.nextInt(cluster.size())), spec));
+            }
+        }
         if (more && others.size() < othersMax && random.nextInt(3) == 0) {
             others.add(RecordedWatch.open(history, cluster.client(random.nextInt(cluster.size())), other()));
         }
@@ -77,16 +78,16 @@ private int looks;
     }
 
     /** Makes the next {@link #look} open watches at a compacted revision and at its neighbours. Any thread may call it. */
- void watchAround(long compactRevision) {
- newlyCompacted.set(compactRevision);
- }
+    void watchAround(long compactRevision) {
+        newlyCompacted.set(compactRevision);
+    }
 
- /** Returns the revision up to which every node's watch on everything had reported at the last {@link #look}. Thread-safe. */
- long heardByAll() {
- return heardByAll;
- }
+    /** Returns the revision up to which every node's watch on everything had reported at the last {@link #look}. Thread-safe. */
+    long heardByAll() {
+        return heardByAll;
+    }
 
- private void openAgain(int node) {
+    private void openAgain(int node) {
         RecordedWatch watch = everything.get(node);
         if (watch.isOver() && (watch.isCreated() || looks % LOOKS_BETWEEN_TRIES == 0)) {
             long start = Math.max(watch.heardTo() + 1, watch.compactedTo());
@@ -104,7 +105,7 @@ private int looks;
             nodes.forEach(this::openAgain);
             looks++;
             List<RecordedWatch> behind = new ArrayList<>(others);
- behind.addAll(atBoundary);
+            behind.addAll(atBoundary);
             // Those on a node that is gone, too, until they are known to be over: an open one is held to its word.
             behind.addAll(everything);
             behind.removeIf(watch -> watch.isOver()
@@ -123,7 +124,7 @@ private int looks;
     public void leave() {
         everything.forEach(RecordedWatch::leave);
         others.forEach(RecordedWatch::leave);
- atBoundary.forEach(RecordedWatch::leave);
+        atBoundary.forEach(RecordedWatch::leave);
     }
 
     private static WatchSpec everythingFrom(long revision) {

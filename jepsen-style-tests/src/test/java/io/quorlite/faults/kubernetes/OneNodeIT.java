@@ -1,9 +1,4 @@
 package io.quorlite.faults.kubernetes;
-import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
-import java.nio.file.Files;
-import java.net.URI;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,8 +7,13 @@ import io.quorlite.faults.kubernetes.judging.Version;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
 import io.quorlite.testing.SingleJdk;
+import java.net.URI;
+import java.nio.file.Files;
 import java.util.List;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 
 /** One node, reached by its Unix socket. */
 @RealTime
@@ -45,7 +45,6 @@ class OneNodeIT extends OnCluster {
         assertThat(ConfigMaps.version(objects.get("a").expect(200))).isEqualTo(written);
     }
 
-
     /**
      * The API servers keep running, because the Unix socket needs no certificate of the new cluster. This test is the last,
      * because it leaves a cluster of three nodes.
@@ -59,13 +58,22 @@ class OneNodeIT extends OnCluster {
             Files.move(first.directory(), cluster().folder().resolve("lost"));
             startFresh(first, "restore", backup.toString());
             for (int number = 2; number <= 3; number++) {
-                startFresh(cluster().node(number), "join", first.ok("add-node", "-o", "quiet").out().strip());
+                startFresh(
+                        cluster().node(number),
+                        "join",
+                        first.ok("add-node", "-o", "quiet").out().strip());
             }
         });
     }
 
     private static void startFresh(AgentNode node, String command, String argument) throws Exception {
         String name = String.valueOf(node.directory().getFileName());
-        node.ok(command, argument, "--name", name, "--advertise", URI.create(node.url()).getHost());
+        node.ok(
+                command,
+                argument,
+                "--name",
+                name,
+                "--advertise",
+                URI.create(node.url()).getHost());
     }
 }

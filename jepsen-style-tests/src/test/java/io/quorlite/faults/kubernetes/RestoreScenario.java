@@ -54,7 +54,10 @@ final class RestoreScenario {
 
             // The test writes nothing yet, so the API servers resume at the restored revision itself.
             for (SteadyWatch watch : List.of(ofCache, ofStore)) {
-                Waiting.until("410 Gone for a watch from before the restore", LIMIT, () -> watch.end().isPresent());
+                Waiting.until(
+                        "410 Gone for a watch from before the restore",
+                        LIMIT,
+                        () -> watch.end().isPresent());
                 assertThat(watch.events()).as("the changes before the restore").hasSize(3);
             }
         }
@@ -83,11 +86,15 @@ final class RestoreScenario {
     private void assertWritesAreWatched(Version restored, long lastBefore) throws Exception {
         // Each resource has its own connection to the store, and a write also reads the namespace.
         for (ConfigMaps objects : List.of(cached, uncached)) {
-            Waiting.until("a ready API server", LIMIT, () -> objects.client().get("/readyz").status() == 200);
+            Waiting.until(
+                    "a ready API server",
+                    LIMIT,
+                    () -> objects.client().get("/readyz").status() == 200);
         }
         try (SteadyWatch ofCache = SteadyWatch.begin(cached);
                 SteadyWatch ofStore = SteadyWatch.begin(uncached)) {
-            Version updated = ConfigMaps.version(uncached.update(restored, "after the restore").expect(200));
+            Version updated = ConfigMaps.version(
+                    uncached.update(restored, "after the restore").expect(200));
             Version created = create("created");
             assertThat(updated.revision()).isGreaterThan(lastBefore);
             for (SteadyWatch watch : List.of(ofCache, ofStore)) {

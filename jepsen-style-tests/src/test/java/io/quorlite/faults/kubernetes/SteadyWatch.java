@@ -41,7 +41,7 @@ final class SteadyWatch implements AutoCloseable {
         JsonObject list = objects.list("?limit=1").expect(200);
         SteadyWatch watch = new SteadyWatch(objects, ConfigMaps.revision(list));
         watch.thread.setDaemon(true);
-watch.thread.start();
+        watch.thread.start();
         return watch;
     }
 
@@ -62,9 +62,9 @@ watch.thread.start();
     }
 
     private synchronized void take(JsonObject line) {
- if (stop) {
- return;
- }
+        if (stop) {
+            return;
+        }
         String type = line.get("type").getAsString();
         JsonObject object = line.getAsJsonObject("object");
         if (type.equals("ERROR")) {
@@ -109,8 +109,8 @@ watch.thread.start();
     }
 
     /** Stops recording events. The thread exits after the open request has timed out, and the caller does not wait for it. */
- @Override
- public synchronized void close() {
- stop = true;
- }
+    @Override
+    public synchronized void close() {
+        stop = true;
+    }
 }

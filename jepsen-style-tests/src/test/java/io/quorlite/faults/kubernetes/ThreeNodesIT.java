@@ -45,9 +45,9 @@ class ThreeNodesIT extends OnCluster {
         }
     }
 
-
     @Test
     void apiServersRelistAfterLiveRestore() throws Exception {
-        new RestoreScenario(cluster(), plane()).run(backup -> cluster().node(1).ok("restore", backup.toString(), "--yes"));
+        new RestoreScenario(cluster(), plane())
+                .run(backup -> cluster().node(1).ok("restore", backup.toString(), "--yes"));
     }
 }

@@ -1,5 +1,4 @@
 package io.quorlite.agent.admin;
-import io.quorlite.datastore.IndexMemory;
 
 import io.quorlite.agent.backup.BackupStatus;
 import io.quorlite.agent.pki.AuthorityRecords;
@@ -7,6 +6,7 @@ import io.quorlite.agent.tracing.Traces;
 import io.quorlite.datastore.DatabaseStatus;
 import io.quorlite.datastore.Databases;
 import io.quorlite.datastore.DatastoreCounts;
+import io.quorlite.datastore.IndexMemory;
 import io.quorlite.disk.DiskStatus;
 import io.quorlite.etcd.EtcdServer;
 import io.quorlite.replication.Member;
@@ -31,8 +31,10 @@ final class NodeMetrics {
         certificates(text, node);
         disk(text, node);
         IndexMemory index = node.store().indexMemory();
-        text.gauge("quorlite_key_index_bytes", "The estimated heap that the key index and the leases take.").add(index.usedBytes());
-        text.gauge("quorlite_key_index_limit_bytes", "The size of the key index from which puts are rejected.").add(index.limitBytes());
+        text.gauge("quorlite_key_index_bytes", "The estimated heap that the key index and the leases take.")
+                .add(index.usedBytes());
+        text.gauge("quorlite_key_index_limit_bytes", "The size of the key index from which puts are rejected.")
+                .add(index.limitBytes());
         text.gauge("quorlite_data_damaged", "Whether data of this node is damaged, and not mended yet.")
                 .add(node.store().counts().isDamaged());
         text.counter("quorlite_rebuilds_total", "How often its data was damaged, and replaced by the others'.")

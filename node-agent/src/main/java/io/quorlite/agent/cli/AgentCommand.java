@@ -68,9 +68,7 @@ abstract class AgentCommand implements Callable<Integer> {
         if (global.dataDirectory != null) {
             return new DataFolder(global.dataDirectory);
         }
-        return makesNode()
-                ? DataFolder.byDefault(System.getenv())
-                : DataFolder.ofExistingNode(System.getenv());
+        return makesNode() ? DataFolder.byDefault(System.getenv()) : DataFolder.ofExistingNode(System.getenv());
     }
 
     /** Returns whether the command creates a node, rather than addressing an existing one. */

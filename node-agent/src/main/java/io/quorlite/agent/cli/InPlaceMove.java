@@ -59,8 +59,6 @@ final class InPlaceMove {
         return Files.exists(root.resolve(JOURNAL));
     }
 
-    
-
     /**
      * Moves the entries of {@code root} into {@code aside}, and those of {@code made} into {@code root}. The caller holds the directory's lock.
      *

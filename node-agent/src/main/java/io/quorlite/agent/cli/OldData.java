@@ -78,7 +78,10 @@ final class OldData {
         if (!InPlaceMove.isNeeded(folder.root())) {
             return Files.exists(folder.root());
         }
-        return folder.hasData() || Files.exists(folder.removedMarker()) || isUnfinishedJoin(folder) || folder.isInitialised();
+        return folder.hasData()
+                || Files.exists(folder.removedMarker())
+                || isUnfinishedJoin(folder)
+                || folder.isInitialised();
     }
 
     /** Finishes an interrupted replacement inside a directory that cannot be renamed. */

@@ -1,11 +1,11 @@
 package io.quorlite.agent.cli;
-import java.nio.file.Files;
 
 import io.quorlite.agent.admin.ClusterStatus;
 import io.quorlite.agent.config.DataFolder;
 import io.quorlite.agent.node.Background;
 import io.quorlite.agent.refusal.ExitCode;
 import io.quorlite.agent.refusal.Refusal;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -30,7 +30,8 @@ final class ResetCommand extends AgentCommand {
         folder.requireAccess();
         OldData.finishInPlace(folder);
         if (!OldData.exists(folder)) {
-            out().println((Files.exists(folder.root()) ? "there is no node in " : "there is nothing in ") + folder.root());
+            out().println((Files.exists(folder.root()) ? "there is no node in " : "there is nothing in ")
+                    + folder.root());
             return ExitCode.OK;
         }
         Background background = new Background(folder);

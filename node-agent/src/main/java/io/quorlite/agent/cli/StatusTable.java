@@ -87,7 +87,10 @@ final class StatusTable {
             return quorum.healthy() + " of " + voters + " voters" + (quorum.healthy() == 1 ? " answers" : " answer")
                     + ", tolerates 0 failures";
         }
-        if (voters > 2 && !status.hasNoLeader() && status.members().stream().anyMatch(one -> one.isVoter() && one.state().equals("degraded"))) {
+        if (voters > 2
+                && !status.hasNoLeader()
+                && status.members().stream()
+                        .anyMatch(one -> one.isVoter() && one.state().equals("degraded"))) {
             return "not all of " + voters + " voters can serve, tolerates 0 failures";
         }
         if (voters > 2) {

@@ -126,7 +126,7 @@ class NodeMetricsTest {
                         "quorlite_client_connections 1",
                         "quorlite_unread_event_bytes 0")
                 .anyMatch(line -> line.matches("quorlite_disk_free_bytes [1-9]\\d*"))
-.anyMatch(line -> line.matches("quorlite_key_index_limit_bytes [1-9]\\d*"))
+                .anyMatch(line -> line.matches("quorlite_key_index_limit_bytes [1-9]\\d*"))
                 .anyMatch(line -> line.matches("quorlite_disk_size_bytes [1-9]\\d*"))
                 .anyMatch(line -> line.matches("quorlite_disk_reserve_bytes \\d+"))
                 .anyMatch(line -> line.matches("quorlite_unread_answer_bytes \\d+"))

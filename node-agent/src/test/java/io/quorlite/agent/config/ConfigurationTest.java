@@ -257,7 +257,6 @@ class ConfigurationTest {
                 .hasMessageContaining("auto or none, not 'on'");
     }
 
-
     @Test
     void commandsFindTheNodeThatRunServesUnlessTheDefaultDirectoryHasOne(@TempDir Path ofRun) throws Exception {
         DataFolder standard = new DataFolder(ofRun.resolve("standard"));
