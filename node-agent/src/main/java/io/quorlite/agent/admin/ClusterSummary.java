@@ -312,7 +312,8 @@ final class ClusterSummary {
                 return new Health(
                         "degraded",
                         "its disk has no room for what others wrote in SQL databases; free some, and they go on by"
-                                + " themselves. All else is served: " + String.join(", ", roomless));
+                                + " themselves. Or they are suspended after an error: see its log. All else is served: "
+                                + String.join(", ", roomless));
             }
             if (progress != null && progress.copying()) {
                 return new Health("healthy", "is being sent the database");

@@ -107,7 +107,8 @@ final class NodeMetrics {
                 "quorlite_sql_database_needs_copy", "Whether it is not served here until it has another node's copy.");
         databases.forEach(one -> lacking.add(one.needsCopy(), "database", one.name()));
         MetricsText.Metric roomless = text.gauge(
-                "quorlite_sql_database_needs_room", "Whether it is not served here until the disk has room for it.");
+                "quorlite_sql_database_needs_room",
+                "Whether this node has paused the database, because its disk is full or after an error.");
         databases.forEach(one -> roomless.add(one.lacksRoom(), "database", one.name()));
     }
 
