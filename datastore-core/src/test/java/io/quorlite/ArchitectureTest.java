@@ -184,6 +184,7 @@ class ArchitectureTest {
     static final ArchRule directoryKnowsWhatIsInItAndNoRunningMember = ourPackagesOf(
             "io.quorlite.directory..",
             "io.quorlite.directory..",
+            "io.quorlite.system..",
             "io.quorlite.disk..",
             "io.quorlite.history..",
             "io.quorlite.files..",
