@@ -58,14 +58,14 @@ final class ApplyMutants {
                         "watch",
                         Rewrite.advice(
                                 "io.quorlite.mvcc.ChangeWriter",
-                                named("put").and(takesArguments(1)),
+                                named("put").and(takesArguments(2)),
                                 PreviousLost.class)),
                 Mutant.of(
                         "put-revision-one-low",
                         "a put is answered with the revision before its own",
                         "watch",
                         Rewrite.advice(
-                                "io.quorlite.mvcc.ChangeWriter", named("put").and(takesArguments(1)), OneLow.class)),
+                                "io.quorlite.mvcc.ChangeWriter", named("put").and(takesArguments(2)), OneLow.class)),
                 Mutant.of(
                                 "compaction-too-far",
                                 "compaction removes versions above the compacted revision",

@@ -25,7 +25,7 @@ final class LeaseMutants {
                                 Rewrite.advice(KEEPER, "leadsIn", Skip.ReturningTrue.class),
                                 Rewrite.advice(
                                         "io.quorlite.statemachine.KvStateMachine",
-                                        named("apply").and(takesArguments(2)),
+                                        named("apply").and(takesArguments(3)),
                                         InAnyTerm.class))
                         .under("none", 15),
                 Mutant.of(

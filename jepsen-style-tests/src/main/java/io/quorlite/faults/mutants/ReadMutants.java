@@ -36,7 +36,7 @@ final class ReadMutants {
                         "rows-one-revision-old",
                         "a read's header names one revision, its rows are of the one before",
                         "register",
-                        Rewrite.advice(EVALUATOR, named("range").and(takesArguments(5)), OneRevisionOld.class)),
+                        Rewrite.advice(EVALUATOR, named("range").and(takesArguments(6)), OneRevisionOld.class)),
                 Mutant.of(
                         "page-of-now",
                         "a read at an older revision finds the newest rows",
@@ -46,12 +46,12 @@ final class ReadMutants {
                         "count-one-high",
                         "a read counts one key too many",
                         "kubernetes",
-                        Rewrite.advice(EVALUATOR, named("range").and(takesArguments(5)), CountHigh.class)),
+                        Rewrite.advice(EVALUATOR, named("range").and(takesArguments(6)), CountHigh.class)),
                 Mutant.of(
                         "header-one-high",
                         "a read's header names the revision after the one it was read at",
                         "kubernetes",
-                        Rewrite.advice(EVALUATOR, named("range").and(takesArguments(5)), HeaderHigh.class)));
+                        Rewrite.advice(EVALUATOR, named("range").and(takesArguments(6)), HeaderHigh.class)));
     }
 
     static final class NoBarrier {
