@@ -281,7 +281,7 @@ final class LeaderTransactions {
         T run(OwnTransaction transaction) throws SqlFailure, SQLException;
     }
 
-    /** Waits for the turn, repeats what was undone meanwhile, and goes on with the transaction.
+    /** Waits for the write lock, replays the transaction if it was preempted, and continues it.
      *
      * @param sql the client's statement that {@code use} prepares or runs; null if there is none
      */

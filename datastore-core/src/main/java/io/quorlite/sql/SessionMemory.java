@@ -11,7 +11,7 @@ final class SessionMemory {
     static final SessionMemory OF_PROCESS =
             new SessionMemory(Runtime.getRuntime().maxMemory() / 4);
 
-    /** What each session may use beyond the limit, so that small statements always work. Also the unit in which a session reserves memory. */
+    /** The heap that each session may use beyond the limit, so that small statements always work. Also the unit in which a session reserves memory. */
     static final long ALLOWANCE_BYTES = 32 << 10;
 
     private final long bytesMax;

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A worker's connection to an SQL database at its node, used as an application does: opened when it is needed, kept after a
- * conflict, given up after any other failure. What became of an operation is what its SQLState promises: a commit that fails with 08007 is
+ * conflict, given up after any other failure. The SQLState decides an operation's outcome: a commit that fails with 08007 is
  * unknown, and one that fails with any other state, including 08001 for a lost connection, must not have taken effect. Used by one thread.
  */
 public final class SqlClient implements AutoCloseable {
