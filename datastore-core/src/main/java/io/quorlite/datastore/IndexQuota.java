@@ -34,12 +34,20 @@ final class IndexQuota {
         return new IndexMemory(usedBytes.getAsLong(), heap.heapBytes());
     }
 
-    /** Returns the error for a write that adds up to {@code growth} bytes to the index, or null if the write fits. */
-    @Nullable DatastoreException refusal(long growth) {
+    /**
+     * Returns the error for a write that adds up to {@code growth} bytes to the index, or null if the write fits.
+     *
+     * @param fullyCompacted whether the store is compacted to its newest revision. Keys deleted in that revision leave the index only with
+     *     a later compaction, which needs a later revision, so a write may then exceed the limit, up to the size that a restore may load
+     */
+    @Nullable DatastoreException refusal(long growth, boolean fullyCompacted) {
         if (growth == 0) {
             return null;
         }
         long used = usedBytes.getAsLong();
+        if (fullyCompacted && used + proposedBytes.get() + growth < heap.loadableIndexBytes()) {
+            return null;
+        }
         if (!quota.takes(used, growth)) {
             return new DatastoreException(DatastoreException.Kind.NO_SPACE, advice(used));
         }
@@ -73,7 +81,8 @@ final class IndexQuota {
 
     private String advice(long used) {
         return "the key index takes " + used + " bytes of the heap, and writes that grow it are rejected from "
-                + quota.bytes() + "; delete keys and compact, or restart each member with a heap of "
+                + quota.bytes()
+                + "; delete keys, compact, write one key and compact again, or restart each member with a heap of "
                 + HeapLimits.heapFor(used) + " or more";
     }
 }

@@ -3,6 +3,7 @@ package io.quorlite.datastore;
 import io.quorlite.auth.Caller;
 import io.quorlite.command.Command;
 import io.quorlite.datastore.DatastoreException.Kind;
+import io.quorlite.history.StorePosition;
 import io.quorlite.lease.LeaseTable;
 import io.quorlite.members.Alarm;
 import io.quorlite.mvcc.InvalidRequestException;
@@ -230,7 +231,9 @@ final class WritePath {
             return new DatastoreException(
                     Kind.NO_SPACE, "the quota of " + health.quota().bytes() + " bytes is used up");
         }
-        DatastoreException noHeap = health.index().refusal(indexGrowth);
+        StorePosition position = state.position();
+        DatastoreException noHeap =
+                health.index().refusal(indexGrowth, position.compactRevision() == position.revision());
         return noHeap != null ? noHeap : health.roomRefusal(growth);
     }
 

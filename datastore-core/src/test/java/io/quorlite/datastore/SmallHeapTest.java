@@ -164,6 +164,12 @@ class SmallHeapTest {
             assertThat(store.indexMemory().usedBytes())
                     .as("the tombstones of the compacted revision stay")
                     .isEqualTo(full);
+            long next = get(store.txn(hundredKeys(100), ReadLevel.LINEARIZABLE)).revision();
+            assertThat(Failures.kindOf(store.txn(hundredKeys(101), ReadLevel.LINEARIZABLE)))
+                    .as("only the write that enables the next compaction exceeds the limit")
+                    .isEqualTo(Kind.NO_SPACE);
+            get(store.delete(new Op.DeleteRange(KeyRange.all(), false)));
+            assertThat(store.revision()).isEqualTo(next + 1);
             get(store.compact(
                     get(store.txn(compactionClaim(), ReadLevel.LINEARIZABLE)).revision(), true));
 
