@@ -1,4 +1,5 @@
 package io.quorlite.datastore;
+import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -30,6 +31,7 @@ class DatastoreSimulationTest {
     private static final Logger log = LoggerFactory.getLogger("simulation");
     private static final int SEEDS = 400;
     private static final int SQLITE_SEEDS = 12;
+private static final int RESTORE_SEEDS = 12;
     private static final int MUTANT_SEEDS = 60;
 
     private static final double MINUTES = 0.7; // some thousand seeds
@@ -63,7 +65,20 @@ class DatastoreSimulationTest {
         assertThat(sqlWrites).isPositive();
     }
 
-    /** Guards against a workload that no longer reaches both outcomes of a result that exceeds the heap. */
+    @ParameterizedTest
+@ValueSource(booleans = {false, true})
+void restoresBackupDuringFaults(boolean viaEtcd, @TempDir Path folder) throws IOException {
+SimulatedBackup backup = SimulatedBackup.create(folder, viaEtcd);
+long revision = 0;
+for (long seed : Seeds.take(RESTORE_SEEDS)) {
+DatastoreSimulation.Outcome outcome = DatastoreSimulation.runWithRestore(viaEtcd ? -seed : seed, backup);
+assertThat(outcome.breaches()).as("seed %d with a restore", seed).isEmpty();
+revision = Math.max(revision, outcome.revision());
+}
+assertThat(revision).as("the highest revision of all runs").isGreaterThan(SimulatedRestore.REVISION);
+}
+
+/** Guards against a workload that no longer reaches both outcomes of a result that exceeds the heap. */
     @Test
     void rejectsSomeHugeResultsAndDropsOthersAfterTheCommit() {
         Set<Kind> missing = EnumSet.of(Kind.REQUEST_TOO_LARGE, Kind.OUTCOME_UNKNOWN);

@@ -229,7 +229,10 @@ final class SimulatedMember {
         }
     }
 
-    long persisted(long index) {
+    /** Runs {@code action}, which submits work to the SQL databases and waits for that work. */
+void withImmediateSql(Runnable action) { Objects.requireNonNull(sql).runImmediatelyDuring(action); }
+
+long persisted(long index) {
         sqlFiles.keep();
         persistedIndex = Math.max(persistedIndex, index);
         return index;

@@ -28,6 +28,7 @@ public final class SimulatedExecutor extends AbstractExecutorService implements 
     private boolean running;
     private boolean shutdown;
     private boolean killed;
+private boolean immediate;
 
     public SimulatedExecutor(Simulation simulation, boolean ordered, BooleanSupplier paused) {
         this.simulation = simulation;
@@ -59,7 +60,8 @@ public final class SimulatedExecutor extends AbstractExecutorService implements 
             simulation.after(pause(), () -> runWhenAwake(task));
             return;
         }
-        queue.add(task);
+        if (immediate) { task.run(); return; }
+queue.add(task);
         if (!running) {
             running = true;
             simulation.after(pause(), this::runNext);
@@ -73,7 +75,14 @@ public final class SimulatedExecutor extends AbstractExecutorService implements 
         }
     }
 
-    private long pause() {
+    /** Runs {@code action}, which blocks until this executor's tasks are done, by running those tasks in the calling thread. */
+public void runImmediatelyDuring(Runnable action) {
+finish();
+immediate = true;
+try { action.run(); } finally { immediate = false; }
+}
+
+private long pause() {
         return simulation.between(0, pauseNanosMax);
     }
 
