@@ -40,7 +40,13 @@ final class BoundarySteps {
                 .setPhysical(physical)
                 .build()));
 
-        List<Step> probes = new ArrayList<>();
+        steps.addAll(probes(later));
+return steps;
+}
+
+/** Returns reads, hashes and watches around the revision that is {@code later} below the current one, and then a write. */
+List<Step> probes(int later) {
+List<Step> probes = new ArrayList<>();
         for (int offset = -1; offset <= 1; offset++) {
             long ahead = offset - later;
             boolean prevKv = random.nextBoolean();
@@ -51,9 +57,7 @@ final class BoundarySteps {
                     revision -> watch(revision + ahead).setPrevKv(prevKv).build()));
         }
         Collections.shuffle(probes, random);
-        steps.addAll(probes);
-        steps.add(call(put("a")));
-        return steps;
+        probes.add(call(put("a"))); return probes;
     }
 
     private static Step call(Message request) {
