@@ -1,4 +1,5 @@
 package io.quorlite.faults;
+import java.util.Set;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NodeProcess implements AutoCloseable {
     private static final long STOP_SECONDS = 20;
+/** The JVM's exit code when it runs out of memory, and those for SIGILL, SIGABRT, SIGBUS and SIGSEGV. */
+private static final Set<Integer> CRASH_CODES = Set.of(3, 132, 134, 135, 139);
+
 
     private final String name;
     private final Path launcher;
@@ -26,6 +30,7 @@ public final class NodeProcess implements AutoCloseable {
     private Path home;
     private @Nullable Process process;
     private int starts;
+private final List<String> crashes = new ArrayList<>();
 
     /** @param options of {@code node-agent run}, without name and data directory */
     public NodeProcess(String name, Path launcher, Path folder, List<String> options) {
@@ -58,7 +63,8 @@ public final class NodeProcess implements AutoCloseable {
         if (isAlive()) {
             throw new IllegalStateException(name + " runs already");
         }
-        Files.createDirectories(folder);
+        noteCrash();
+Files.createDirectories(folder);
         Files.createDirectories(home);
         starts++;
         List<String> command = new ArrayList<>(List.of(
@@ -75,7 +81,15 @@ public final class NodeProcess implements AutoCloseable {
         process = builder.start();
     }
 
-    public boolean isAlive() {
+    /** Describes each run of the node that ended in a JVM crash. Such a crash may leave nothing in the log. */
+public List<String> crashes() { noteCrash(); return crashes.stream().distinct().toList(); }
+
+private void noteCrash() {
+if (process != null && !process.isAlive() && CRASH_CODES.contains(process.exitValue())) {
+crashes.add(name + " crashed with exit code " + process.exitValue() + "; see " + log().getFileName()); }
+}
+
+public boolean isAlive() {
         return process != null && process.isAlive();
     }
 

@@ -1,4 +1,5 @@
 package io.quorlite.faults.cluster;
+import io.quorlite.faults.Command;
 
 import io.grpc.StatusRuntimeException;
 import io.quorlite.etcd.proto.rpc.StatusResponse;
@@ -40,7 +41,8 @@ public final class FaultCluster implements Worker.Cluster, AutoCloseable {
      * @param clocks whether each node gets a clock of its own
      * @param joining whether it is made by {@code init} and {@code join}, so that members can go and come, in TLS; its links
      *     are then out of reach
-     * @param javaOptions further options for the JVM of each node, by its number; empty for none
+     * @param commands whether {@link #command} is used, which needs a short path for the nodes' sockets
+ * @param javaOptions further options for the JVM of each node, by its number; empty for none
      */
     public record Plan(
             Path launcher,
@@ -50,12 +52,13 @@ public final class FaultCluster implements Worker.Cluster, AutoCloseable {
             boolean disks,
             boolean clocks,
             int rate,
-            boolean joining,
-            List<String> javaOptions) {
+            boolean joining, boolean commands, List<String> javaOptions) {
         public Plan {
             options = List.copyOf(options);
             javaOptions = List.copyOf(javaOptions);
         }
+
+boolean usesSockets() { return joining || commands; }
     }
 
     private final Plan plan;
@@ -75,7 +78,7 @@ public final class FaultCluster implements Worker.Cluster, AutoCloseable {
         this.turns = new Turns(plan.rate());
         wallClocks = plan.clocks() ? WallClock.compile(plan.folder()) : plan.folder();
         Runtime.getRuntime().addShutdownHook(endedEarly);
-        home = plan.joining() ? temporaryHome() : plan.folder().resolve("data");
+        home = plan.usesSockets() ? temporaryHome() : plan.folder().resolve("data");
         if (plan.joining()) {
             network = null;
             String addresses = Joining.drawNetwork();
@@ -197,7 +200,16 @@ public final class FaultCluster implements Worker.Cluster, AutoCloseable {
         return joining;
     }
 
-    public Path folder() {
+    /** Runs a {@code node-agent} command against the admin socket of a node. The command fails if that node is down. */
+public Command command(int node, List<String> words) throws InterruptedException {
+Path directory = nodes.get(node).dataDirectory();
+List<String> all = new ArrayList<>(words);
+all.addAll(List.of("--data-dir", directory.toString(), "--endpoint", "unix://" + directory.resolve("run/admin.sock"), "--timeout", "10s"));
+try { return Command.run(plan.launcher(), Files.createDirectories(plan.folder().resolve("logs/commands")), all.toArray(String[]::new)); }
+catch (IOException e) { throw new UncheckedIOException(e); }
+}
+
+public Path folder() {
         return plan.folder();
     }
 
@@ -319,7 +331,7 @@ public final class FaultCluster implements Worker.Cluster, AutoCloseable {
     private LoopDisk disk(int node) throws IOException, InterruptedException {
         return new LoopDisk(
                 plan.folder().resolve(name(node) + ".img"),
-                (plan.joining() ? home : plan.folder()).resolve("disk-" + name(node)),
+                (plan.usesSockets() ? home : plan.folder()).resolve("disk-" + name(node)),
                 plan.joining() ? JOINING_DISK_BYTES : DISK_BYTES);
     }
 

@@ -1,4 +1,5 @@
 package io.quorlite.faults.run;
+import io.quorlite.faults.checkers.revisions.RestoreChecker;
 
 import io.quorlite.faults.checkers.Verdict;
 import io.quorlite.faults.checkers.suite.CheckerSuite;
@@ -60,7 +61,7 @@ public final class Run {
     private final Cell cell;
     private final @Nullable Mutant mutant;
     private final Path folder;
-    private final Load load;
+    
     private final List<Verdict> ownVerdicts = new ArrayList<>();
     private final List<String> down = new ArrayList<>();
     private final List<Worker> workers = new ArrayList<>();
@@ -70,7 +71,7 @@ public final class Run {
         this.cell = cell;
         this.mutant = mutant;
         this.folder = folder;
-        this.load = Loads.of(cell.workload());
+        
     }
 
     /**
@@ -95,8 +96,7 @@ public final class Run {
                 cell.needs(Need.DISKS),
                 cell.needs(Need.CLOCKS),
                 RATE_PER_SECOND,
-                cell.changesMembers(),
-                run.javaOptions());
+                cell.changesMembers(), cell.workload() == Workload.RESTORE, run.javaOptions());
         RunFolder left = RunFolder.create(folder);
         try (FaultCluster cluster = new FaultCluster(plan);
                 HistoryRecorder history = HistoryRecorder.create(left.history(), System::nanoTime)) {
@@ -138,8 +138,10 @@ public final class Run {
     }
 
     private void play(FaultCluster cluster, HistoryRecorder history) throws IOException, InterruptedException {
-        cluster.startAll();
+        if (cell.workload() == Workload.HOSTILE) { everyNode().forEach(node -> cluster.node(node).setEnvironment("NODE_AGENT_HEAP", "64m")); }
+cluster.startAll();
         cluster.awaitHealth(everyNode(), START_LIMIT);
+Load load = Loads.of(cell.workload(), cluster);
         Worker first = worker(cluster, history, 0);
         load.setUp(first);
         Watching watching =
@@ -148,14 +150,13 @@ public final class Run {
         watchers.start("watches", 100, () -> watching.look(true));
         LeaderLog leaders = new LeaderLog(cluster, history);
         watchers.start("leaders", 100, leaders::look);
-        harm(cluster, history, watching);
-        recover(cluster, history);
-        watchers.stop();
-        finish(cluster, history, watching);
+        harm(cluster, history, load, watching); recover(cluster, history); load.settle(first, watching); watchers.stop(); finish(cluster, history, load, watching);
+List<String> crashes = everyNode().stream().flatMap(node -> cluster.node(node).crashes().stream()).toList();
+if (!crashes.isEmpty()) { ownVerdicts.add(Verdict.invalid("crashes", "no JVM crashes", crashes)); }
     }
 
     /** Load and faults, until the time is over. */
-    private void harm(FaultCluster cluster, HistoryRecorder history, Watching watching)
+    private void harm(FaultCluster cluster, HistoryRecorder history, Load load, Watching watching)
             throws IOException, InterruptedException {
         history.phase("load");
         Crew crew = new Crew();
@@ -163,7 +164,9 @@ public final class Run {
             Worker worker = worker(cluster, history, 10 + i);
             crew.start("worker-" + i, 0, () -> load.step(worker));
         }
-        Compacting compacting = new Compacting(worker(cluster, history, 2));
+        Worker operator = worker(cluster, history, 4);
+crew.start("operator", 1_000, () -> load.operate(operator, watching));
+Compacting compacting = new Compacting(worker(cluster, history, 2));
         crew.start("compactor", 1_000, () -> compacting.stepAndProbe(watching));
         Nemesis nemesis = new Nemesis(cluster, history, cell.faults(), cell.seed());
         nemesis.start();
@@ -225,7 +228,7 @@ public final class Run {
         return healthy;
     }
 
-    private void finish(FaultCluster cluster, HistoryRecorder history, Watching watching)
+    private void finish(FaultCluster cluster, HistoryRecorder history, Load load, Watching watching)
             throws IOException, InterruptedException {
         List<Integer> nodes = healthy(cluster);
         Worker last = worker(cluster, history, 3);
@@ -286,8 +289,9 @@ public final class Run {
 
     private List<KeyRange> ranges() {
         return switch (cell.workload()) {
-            case REGISTER, MEMBERSHIP -> List.of(KeyRange.prefix("register/"), KeyRange.prefix("register/1"));
-            case SET -> List.of(KeyRange.prefix("set/"));
+            case REGISTER, MEMBERSHIP, HOSTILE -> List.of(KeyRange.prefix("register/"), KeyRange.prefix("register/1"));
+            case RESTORE -> List.of(KeyRange.ALL, KeyRange.prefix(RestoreChecker.WRITTEN));
+case SET -> List.of(KeyRange.prefix("set/"));
             case APPEND -> List.of(KeyRange.prefix("list/"), KeyRange.single("list/0-1"));
             case BANK -> List.of(KeyRange.prefix("bank/"), KeyRange.single("bank/account-1"));
             case KUBERNETES -> List.of(KeyRange.prefix("/registry/pods/"), KeyRange.prefix("/registry/pods/01"));

@@ -1,4 +1,5 @@
 package io.quorlite.faults.checkers.linearizability;
+import java.util.stream.Stream;
 
 import io.quorlite.faults.checkers.Checker;
 import io.quorlite.faults.checkers.Findings;
@@ -67,7 +68,7 @@ public final class RegisterChecker implements Checker {
             if (operation.isOk()) {
                 calls.add(call(operation, range.range().key(), new RegisterModel.Read(), found(operation)));
             }
-        } else if (request instanceof StoreRequest.Txn txn) {
+        } else if (request instanceof StoreRequest.Txn txn && mayWriteRegister(txn)) {
             RegisterModel.@Nullable Cas cas = asCas(txn);
             if (cas != null && keys.contains(txn.compares().get(0).range().key())) {
                 boolean done = operation.response() instanceof Response.TxnResult answer && answer.succeeded();
@@ -80,7 +81,12 @@ public final class RegisterChecker implements Checker {
         }
     }
 
-    private boolean isRead(StoreRequest.Range range) {
+    private boolean mayWriteRegister(StoreRequest request) {
+if (request instanceof StoreRequest.Txn txn) { return Stream.concat(txn.success().stream(), txn.failure().stream()).anyMatch(this::mayWriteRegister); }
+return request instanceof StoreRequest.Put put ? keys.contains(put.key()) : !(request instanceof StoreRequest.Range);
+}
+
+private boolean isRead(StoreRequest.Range range) {
         return range.range().isSingle()
                 && keys.contains(range.range().key())
                 && range.revision() == 0

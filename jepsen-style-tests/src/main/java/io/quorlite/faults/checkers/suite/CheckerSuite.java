@@ -1,4 +1,5 @@
 package io.quorlite.faults.checkers.suite;
+import io.quorlite.faults.checkers.revisions.RestoreChecker;
 
 import io.quorlite.faults.checkers.Checker;
 import io.quorlite.faults.checkers.Verdict;
@@ -53,14 +54,17 @@ public final class CheckerSuite {
     }
 
     public static CheckerSuite of(Workload workload, Settings settings) {
-        List<Checker> checkers = new ArrayList<>(List.of(
+        if (workload == Workload.RESTORE) { // the other checkers need consecutive revisions
+return new CheckerSuite(List.of(new RestoreChecker(), new HashAgreementChecker(settings.nodes()), new ElectionsChecker()));
+}
+List<Checker> checkers = new ArrayList<>(List.of(
                 new RevisionReplayChecker(),
                 new WatchRulesChecker(),
                 new LeaseBoundsChecker(settings.leaseBoundNanos(), workload == Workload.LEASE),
                 new HashAgreementChecker(settings.nodes()),
                 new ElectionsChecker()));
         switch (workload) {
-            case REGISTER, MEMBERSHIP, SQL_REGISTER ->
+            case REGISTER, MEMBERSHIP, SQL_REGISTER, HOSTILE ->
                 checkers.add(new RegisterChecker(
                         new LinearizabilityChecker("linearizability", System::nanoTime, settings.searchNanosMax()),
                         REGISTERS));
@@ -68,7 +72,7 @@ public final class CheckerSuite {
             case APPEND, SQL_APPEND -> checkers.add(new ListAppendChecker());
             case BANK, SQL_BANK -> checkers.add(new BankChecker(settings.accounts(), settings.bankTotal()));
             case LOCK -> checkers.add(new MutualExclusionChecker());
-            case KUBERNETES, WATCH, LEASE -> {} // the replay decides on these
+            case KUBERNETES, WATCH, LEASE, RESTORE -> {} // the replay decides on these
         }
         if (workload.isSql()) {
             checkers.add(new LastReadsChecker(settings.nodes()));

@@ -30,7 +30,7 @@ class CheckerSuiteTest {
     void decidesNothingFromAnEmptyHistory(Workload workload) {
         List<Verdict> verdicts = CheckerSuite.of(workload, SETTINGS).check(History.of(List.of()));
 
-        assertThat(verdicts).hasSizeGreaterThanOrEqualTo(4);
+        assertThat(verdicts).hasSizeGreaterThanOrEqualTo(workload == Workload.RESTORE ? 3 : 4);
         assertThat(CheckerSuite.passed(verdicts)).isFalse();
         assertThat(verdicts).noneMatch(verdict -> verdict.kind() == Verdict.Kind.INVALID);
     }
