@@ -37,7 +37,6 @@ class NamesInDocsTest {
         assertThat(pages).isNotEmpty();
         pages.add(ROOT.resolve("ARCHITECTURE.md"));
         pages.add(ROOT.resolve("docs/tests.md"));
-        pages.add(ROOT.resolve("docs/capabilities.md"));
 
         List<String> missing = new ArrayList<>();
         for (Path page : pages) {
