@@ -13,19 +13,19 @@
   <description>A load program that measures this store and etcd side by side in one run, and microbenchmarks.</description>
 
   <properties>
-    <maven.deploy.skip>true</maven.deploy.skip> <!-- of use in a clone only -->
+    <maven.deploy.skip>true</maven.deploy.skip> <!-- used only in a source checkout -->
     <jmh.version>1.37</jmh.version>
   </properties>
 
   <dependencies>
-    <!-- for the stubs generated from etcd's messages, which drive both servers alike -->
+    <!-- the generated etcd stubs, which drive both servers -->
     <dependency><groupId>io.quorlite</groupId><artifactId>etcd-grpc-shim</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
-    <!-- the report for programs; the agent brings it, too -->
+    <!-- the JSON report; also a dependency of the agent -->
     <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId></dependency>
-    <!-- quantiles without allocation; the field's standard -->
+    <!-- latency quantiles without allocation -->
     <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>2.2.2</version></dependency>
     <!-- microbenchmarks -->
     <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId><version>${jmh.version}</version></dependency>

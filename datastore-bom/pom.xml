@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Without a parent: whoever imports this gets all that is managed here, and is to get the versions of Quorlite alone. -->
+<!-- No parent, so that importing this BOM manages only Quorlite's versions. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
@@ -25,7 +25,7 @@
     </dependencies>
   </dependencyManagement>
 
-  <!-- Maven asks the first module what "spotless:apply" means. Importers get no plugins. -->
+  <!-- Maven resolves the prefix of "spotless:apply" in the first module. Importing a BOM does not import its plugins. -->
   <build>
     <pluginManagement>
       <plugins>

@@ -12,7 +12,7 @@
   <name>Quorlite: JDBC over the network</name>
   <description>Opens the SQL databases of a cluster elsewhere, for programs without a store in them.</description>
 
-  <!-- what is added here meets the versions of other people's applications -->
+  <!-- every dependency here can conflict with the versions in users' applications -->
   <dependencies>
     <dependency><groupId>io.quorlite</groupId><artifactId>datastore-jdbc</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId></dependency>
@@ -22,14 +22,14 @@
 
   <build>
     <plugins>
-      <!-- for whoever embeds it -->
+      <!-- sources and Javadoc for library users -->
       <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-source-plugin</artifactId></plugin>
       <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-javadoc-plugin</artifactId></plugin>
     </plugins>
   </build>
 
   <profiles>
-    <!-- not wanted where only a node is built (../pom.xml) -->
+    <!-- skipped by -Dnode.only (see ../pom.xml) -->
     <profile>
       <id>tests</id>
       <activation><property><name>!node.only</name></property></activation>

@@ -13,7 +13,7 @@
   <description>The replicated datastore as a library: MVCC key-value state machine on SQLite, replicated over Raft.</description>
 
   <properties>
-    <!-- its tests wait more than they compute -->
+    <!-- this module's tests mostly wait, and use little CPU -->
     <test.forks>6</test.forks>
     <test.order>reversealphabetical</test.order>
   </properties>
@@ -43,26 +43,26 @@
         </executions>
       </plugin>
 
-      <!-- for whoever embeds it -->
+      <!-- sources and Javadoc for library users -->
       <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-source-plugin</artifactId></plugin>
       <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-javadoc-plugin</artifactId></plugin>
     </plugins>
   </build>
 
   <profiles>
-    <!-- not wanted where only a node is built (../pom.xml) -->
+    <!-- skipped by -Dnode.only (see ../pom.xml) -->
     <profile>
       <id>tests</id>
       <activation><property><name>!node.only</name></property></activation>
       <dependencies>
-        <!-- the contract of its sessions -->
+        <!-- SessionContract, for testing the session implementations -->
         <dependency><groupId>io.quorlite</groupId><artifactId>datastore-jdbc</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>io.quorlite</groupId><artifactId>quorlite-test-support</artifactId><scope>test</scope></dependency>
         <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
         <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>test</scope></dependency>
         <dependency><groupId>net.jqwik</groupId><artifactId>jqwik</artifactId><scope>test</scope></dependency>
         <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><scope>test</scope></dependency>
-        <!-- certificates made in tests -->
+        <!-- generates certificates in tests -->
         <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><scope>test</scope></dependency>
         <dependency><groupId>org.bouncycastle</groupId><artifactId>bcprov-jdk18on</artifactId><scope>test</scope></dependency>
         <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>

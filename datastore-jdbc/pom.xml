@@ -22,7 +22,7 @@
 
   <build>
     <plugins>
-      <!-- what each implementation of the port is tested with, in the modules above -->
+      <!-- the contract tests that other modules run on their Session implementations -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId>
         <executions>
@@ -33,14 +33,14 @@
         </executions>
       </plugin>
 
-      <!-- for whoever embeds it -->
+      <!-- sources and Javadoc for library users -->
       <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-source-plugin</artifactId></plugin>
       <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-javadoc-plugin</artifactId></plugin>
     </plugins>
   </build>
 
   <profiles>
-    <!-- not wanted where only a node is built (../pom.xml) -->
+    <!-- skipped by -Dnode.only (see ../pom.xml) -->
     <profile>
       <id>tests</id>
       <activation><property><name>!node.only</name></property></activation>
@@ -49,9 +49,9 @@
         <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
         <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>test</scope></dependency>
         <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><scope>test</scope></dependency>
-        <!-- what the driver is measured by -->
+        <!-- the reference that the driver is compared with -->
         <dependency><groupId>org.xerial</groupId><artifactId>sqlite-jdbc</artifactId><scope>test</scope></dependency>
-        <!-- what it has to work with -->
+        <!-- libraries that must work with the driver -->
         <dependency><groupId>com.zaxxer</groupId><artifactId>HikariCP</artifactId><scope>test</scope></dependency>
         <dependency><groupId>org.jdbi</groupId><artifactId>jdbi3-core</artifactId><scope>test</scope></dependency>
         <dependency><groupId>org.hibernate.orm</groupId><artifactId>hibernate-core</artifactId><scope>test</scope></dependency>

@@ -20,25 +20,25 @@
   <dependencies>
     <dependency><groupId>io.quorlite</groupId><artifactId>datastore-core</artifactId></dependency>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
-    <!-- for the extension alone: who has JUnit brings it along -->
+    <!-- only for the JUnit extension; its users already depend on JUnit -->
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter-api</artifactId><scope>provided</scope></dependency>
   </dependencies>
 
   <build>
     <plugins>
-      <!-- for whoever embeds it -->
+      <!-- sources and Javadoc for library users -->
       <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-source-plugin</artifactId></plugin>
       <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-javadoc-plugin</artifactId></plugin>
     </plugins>
   </build>
 
   <profiles>
-    <!-- not wanted where only a node is built (../pom.xml) -->
+    <!-- skipped by -Dnode.only (see ../pom.xml) -->
     <profile>
       <id>tests</id>
       <activation><property><name>!node.only</name></property></activation>
       <dependencies>
-        <!-- sessions beside a plain SQLite -->
+        <!-- contract tests that compare sessions with plain SQLite -->
         <dependency><groupId>io.quorlite</groupId><artifactId>datastore-jdbc</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>io.quorlite</groupId><artifactId>quorlite-test-support</artifactId><scope>test</scope></dependency>
         <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>

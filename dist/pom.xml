@@ -14,20 +14,20 @@
   <description>The node agent for machines without Java and without a network.</description>
 
   <properties>
-    <!-- the home of the JDK that gives the runtime, 25 or newer; empty: the newest of this host -->
+    <!-- the home of the JDK that supplies the runtime, 25 or newer; empty selects the newest on this host -->
     <dist.jdk/>
-    <!-- for another CPU: the folder "jmods" of a JDK for that -->
+    <!-- to build for another CPU: the jmods directory of a JDK for that CPU -->
     <dist.jmods/>
   </properties>
 
   <dependencies>
-    <!-- built before -->
+    <!-- must be built first -->
     <dependency><groupId>io.quorlite</groupId><artifactId>node-agent</artifactId></dependency>
   </dependencies>
 
   <build>
     <plugins>
-      <!-- what bin/archive makes the bill of materials of -->
+      <!-- the dependency list from which bin/archive writes the bill of materials -->
       <plugin>
         <groupId>org.cyclonedx</groupId><artifactId>cyclonedx-maven-plugin</artifactId><version>2.9.3</version>
         <executions>

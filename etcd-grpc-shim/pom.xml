@@ -13,25 +13,25 @@
   <description>The etcd v3 API over gRPC and HTTP in front of a datastore: translates, validates, streams; stores nothing.</description>
 
   <properties>
-    <!-- its tests wait as much as they compute -->
+    <!-- this module's tests spend about half of their time waiting -->
     <test.forks>3</test.forks>
     <test.order>reversealphabetical</test.order>
   </properties>
 
   <dependencies>
     <dependency><groupId>io.quorlite</groupId><artifactId>datastore-core</artifactId></dependency>
-    <!-- how SQL sessions travel -->
+    <!-- the stream format of remote SQL sessions -->
     <dependency><groupId>io.quorlite</groupId><artifactId>datastore-client</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-protobuf</artifactId></dependency>
-    <!-- the schema, for tools such as grpcurl that have none -->
+    <!-- gRPC reflection, for tools such as grpcurl -->
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-services</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-stub</artifactId></dependency>
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>
-    <!-- requests in JSON, for clients that have HTTP alone -->
+    <!-- JSON requests, for HTTP-only clients -->
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java-util</artifactId></dependency>
     <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId></dependency>
-    <!-- bcrypt, which etcd keeps passwords with; the JDK has none -->
+    <!-- bcrypt, etcd's password hash, which the JDK lacks -->
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcprov-jdk18on</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
@@ -40,20 +40,20 @@
   <build>
     <plugins>
       <plugin><groupId>io.github.ascopes</groupId><artifactId>protobuf-maven-plugin</artifactId></plugin>
-      <!-- the transcript replay serves the tests of the modules above, too -->
+      <!-- other modules' tests also use the transcript replay -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId>
         <executions><execution><goals><goal>test-jar</goal></goals></execution></executions>
       </plugin>
 
-      <!-- for whoever embeds it -->
+      <!-- sources and Javadoc for library users -->
       <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-source-plugin</artifactId></plugin>
       <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-javadoc-plugin</artifactId></plugin>
     </plugins>
   </build>
 
   <profiles>
-    <!-- not wanted where only a node is built (../pom.xml) -->
+    <!-- skipped by -Dnode.only (see ../pom.xml) -->
     <profile>
       <id>tests</id>
       <activation><property><name>!node.only</name></property></activation>
@@ -69,7 +69,7 @@
         <!-- etcd's Java client, which must work unchanged -->
         <dependency><groupId>io.etcd</groupId><artifactId>jetcd-core</artifactId><scope>test</scope></dependency>
         <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><scope>test</scope></dependency>
-        <!-- certificates made in tests -->
+        <!-- generates certificates in tests -->
         <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><scope>test</scope></dependency>
         <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
       </dependencies>

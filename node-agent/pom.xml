@@ -21,12 +21,12 @@
     <dependency><groupId>io.quorlite</groupId><artifactId>datastore-core</artifactId></dependency>
     <dependency><groupId>io.quorlite</groupId><artifactId>datastore-client</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
-    <!-- the prompt of 'sql'; it asks the terminal by stty, and so needs no native library -->
+    <!-- line editing for 'sql'; it controls the terminal through stty, so it needs no native library -->
     <dependency>
       <groupId>org.jline</groupId><artifactId>jline-reader</artifactId>
       <exclusions><exclusion><groupId>org.jline</groupId><artifactId>jline-native</artifactId></exclusion></exclusions>
     </dependency>
-    <!-- certificates: the JDK can check them but makes neither requests nor certificates by a public API -->
+    <!-- the JDK has no public API for creating certificates or signing requests -->
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId></dependency>
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcprov-jdk18on</artifactId></dependency>
     <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId></dependency>
@@ -40,7 +40,7 @@
 
   <build>
     <plugins>
-      <!-- the launcher's class path: the agent's jar and beside it what it needs -->
+      <!-- the launcher's class path: the agent's jar, with its dependencies beside it -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId><version>3.8.1</version>
         <executions>
@@ -58,8 +58,8 @@
         </executions>
       </plugin>
 
-      <!-- Bouncy Castle's jars without their signatures: the JVM would check them at each start, and keep none of their classes in its
-           archive. Maven has checked what it fetched. -->
+      <!-- Strip the signatures from Bouncy Castle's jars: the JVM would verify them at every start, and exclude their classes from the CDS
+           archive. Maven has already verified the downloads. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId>
         <executions>
@@ -92,7 +92,7 @@
   </build>
 
   <profiles>
-    <!-- not wanted where only a node is built (../pom.xml) -->
+    <!-- skipped by -Dnode.only (see ../pom.xml) -->
     <profile>
       <id>tests</id>
       <activation><property><name>!node.only</name></property></activation>

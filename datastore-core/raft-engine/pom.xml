@@ -19,14 +19,14 @@
   <properties>
     <jraft.version>1.4.1</jraft.version>
     <jraft.sha256>bb263a996f3ab831859c579242b6b19eb978d78aaa6d9093e094896e0af26d1b</jraft.sha256>
-    <!-- The generated code inside the engine is of protoc 3.5; this runtime is relocated with it, so no other can meet it. -->
+    <!-- SOFAJRaft's generated code comes from protoc 3.5. This runtime is relocated with it, so it cannot conflict with another version. -->
     <jraft.protobuf.version>3.25.8</jraft.protobuf.version>
   </properties>
 
   <dependencies>
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><version>${jraft.protobuf.version}</version></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
-    <!-- The engine asks for 3.4.4, which needs sun.misc.Unsafe; what it calls is the same here. -->
+    <!-- SOFAJRaft declares 3.4.4, which needs sun.misc.Unsafe. The methods that it calls are the same in this version. -->
     <dependency><groupId>com.lmax</groupId><artifactId>disruptor</artifactId><version>4.0.0</version></dependency>
     <dependency><groupId>org.jctools</groupId><artifactId>jctools-core</artifactId><version>4.0.5</version></dependency>
     <dependency><groupId>commons-io</groupId><artifactId>commons-io</artifactId></dependency>
@@ -36,7 +36,7 @@
 
   <build>
     <plugins>
-      <!-- The engine's parent POM does not resolve, so its jar cannot be an ordinary dependency. Version 2.10 of this
+      <!-- SOFAJRaft's parent POM does not resolve, so its jar cannot be an ordinary dependency. Version 2.10 of this
            plugin fetches a jar without its POM; later ones do not. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId>
@@ -65,7 +65,7 @@
               <relocations>
                 <relocation><pattern>com.alipay.sofa.jraft</pattern><shadedPattern>io.quorlite.sofajraft</shadedPattern></relocation>
                 <relocation><pattern>com.google.protobuf</pattern><shadedPattern>io.quorlite.sofajraft.protobuf</shadedPattern></relocation>
-                <!-- JDKs warn of its use, then deny it, which this protobuf does not survive. That there is no such class it does. -->
+                <!-- Hide Unsafe from protobuf. This version fails if a JDK denies the access, but has a fallback if the class is missing. -->
                 <relocation><pattern>sun.misc.Unsafe</pattern><shadedPattern>io.quorlite.sofajraft.absent.Unsafe</shadedPattern></relocation>
               </relocations>
               <transformers>
@@ -124,7 +124,7 @@
           </execution>
         </executions>
       </plugin>
-      <!-- public repositories ask for jars with sources and Javadoc; these say whose they are -->
+      <!-- public repositories require sources and Javadoc jars; these contain only a pointer to SOFAJRaft -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId>
         <executions>

@@ -1,4 +1,4 @@
-/* A node of dqlite's with its default settings, to be measured beside ours. It runs until SIGTERM. */
+/* A dqlite node with default settings, for the SQL benchmark. It runs until SIGTERM. */
 #include <dqlite.h>
 #include <signal.h>
 #include <stdio.h>
@@ -9,7 +9,7 @@ int main(int count, char **words) {
         fprintf(stderr, "usage: %s ID HOST:PORT DIRECTORY\n", words[0]);
         return 2;
     }
-    /* Before the node's threads start: they take over which signals are blocked. */
+    /* Block signals before the node's threads start, because they inherit the signal mask. */
     sigset_t ending;
     sigemptyset(&ending);
     sigaddset(&ending, SIGTERM);
