@@ -1,4 +1,4 @@
-// Charts of the last minutes: each has one or two lines, the newest value in large, and says any other under the pointer or the arrow keys.
+// Charts of the last few minutes. Each has one or two lines and shows the newest value; the pointer or the arrow keys select an earlier value.
 
 const WIDTH = 600;
 const HEIGHT = 100;
@@ -19,7 +19,7 @@ function shape(name, className, parent) {
   return made;
 }
 
-/** The next of 1, 2, 5, 10, 20, … */
+/** Rounds up to the next of 1, 2, 5, 10, 20, … */
 function roundUp(value) {
   const power = 10 ** Math.floor(Math.log10(value));
   return [1, 2, 5, 10].map(step => step * power).find(top => top >= value * 0.999);
@@ -34,9 +34,9 @@ const minutes = seconds => seconds === 60 ? "1 minute" : seconds / 60 + " minute
 
 export class Chart {
   /**
-   * @param unit of all values
-   * @param lines what each is called, and its value of a sample; null where there is none
-   * @param more said beside the title, of the newest sample
+   * @param unit the unit of all values
+   * @param lines each line's name, and a function that returns its value in a sample, or null if there is none
+   * @param more returns the text beside the title, given the newest sample
    */
   constructor(parent, title, unit, lines, more = () => "") {
     Object.assign(this, { title, unit, lines, more, samples: [], chosen: null });
@@ -70,7 +70,7 @@ export class Chart {
     this.svg.addEventListener("keydown", event => this.step(event));
   }
 
-  /** @param samples with the time of each, the oldest first */
+  /** @param samples timestamped samples, oldest first */
   show(samples) {
     this.samples = samples;
     const end = samples.length ? samples[samples.length - 1].time : 0;
@@ -80,7 +80,7 @@ export class Chart {
     const values = samples.flatMap(sample => this.lines.map(line => line.of(sample)).filter(value => value != null));
     values.sort((one, other) => one - other);
     const most = values.length ? values[values.length - 1] : 0;
-    // One call that took a second is not to make all others look like none: it ends above the chart.
+    // Clip outliers, so that one slow call does not flatten the rest of the chart.
     const usual = this.lines.length > 1 && values.length ? 5 * values[Math.floor(values.length * 0.9)] : most;
     this.most = roundUp(Math.max(Math.min(most, usual), 1));
     this.paths.forEach((path, i) => path.setAttribute("d", this.path(this.lines[i].of)));
@@ -101,7 +101,7 @@ export class Chart {
     return HEIGHT - 1 - Math.min(value / this.most, 1.2) * (HEIGHT - 2);
   }
 
-  /** Parts without a gap: nothing was measured there, or the node was away. */
+  /** Splits a line at its gaps, which occur if nothing was measured or the node was unreachable. */
   parts(value) {
     const parts = [];
     let last = null;

@@ -1,9 +1,9 @@
-// Asks the node now and then and shows what it says. Names and messages are others' text: they are only ever set as text.
+// Polls the node every two seconds and shows its state. Names and messages are untrusted, so they are never inserted as HTML.
 
 import { Chart, clock, element } from "/ui/charts.js";
 
 const PAUSE_MILLIS = 2000;
-const STATUS_EVERY = 2; // rounds: the node asks all others for it
+const STATUS_EVERY = 2; // polls; less often, because the node must query all other members
 const KEPT_MILLIS = 600_000;
 const EVENTS_SHOWN = 30;
 const DATABASES_SHOWN = 12;
@@ -18,7 +18,7 @@ const charts = [
   new Chart(at("charts"), "Watches", "events per second", [{ of: sample => sample.events }], sample => sample.watches + " open"),
 ];
 
-// ---- words
+// ---- formatting
 
 function size(bytes) {
   const units = ["B", "kB", "MB", "GB", "TB"];
@@ -54,7 +54,7 @@ function pairs(list, entries) {
 
 function say(text, className) {
   const verdict = at("verdict");
-  if (verdict.textContent !== text) verdict.textContent = text; // else a screen reader tells it again
+  if (verdict.textContent !== text) verdict.textContent = text; // otherwise a screen reader announces it again
   verdict.className = className;
 }
 
@@ -85,7 +85,7 @@ function member(one, mixed) {
   return item;
 }
 
-/** Nothing as long as the cluster has made none by itself. */
+/** Returns the row for the last scheduled backup, or no row if none has succeeded yet. */
 function backup(made) {
   if (!made?.lastSuccess) return [];
   return [["Last backup", span(1000 * made.ageSeconds) + " ago", made.failure ? "bad" : "", "on " + made.node]];
@@ -111,7 +111,7 @@ function showStatus(status) {
   showDatabases(status.databases || [], status.sqlRoom);
 }
 
-/** There may be a thousand: those that something is wrong with come first. */
+/** Lists unhealthy databases first, because there may be a thousand and only some are shown. */
 function showDatabases(databases, room) {
   at("databases").hidden = !databases.length;
   const shown = [...databases].sort((one, other) => (one.state === "healthy") - (other.state === "healthy")).slice(0, DATABASES_SHOWN);
@@ -128,11 +128,11 @@ let events = [];
 let seen = { node: "", started: "", step: 0, begin: 0 };
 
 function showActivity(activity) {
-  if (activity.started !== seen.started) { // another life of the node, or another node
+  if (activity.started !== seen.started) { // the node has restarted, or is another node
     if (activity.node !== seen.node) [events, samples] = [[], []];
     seen = { node: activity.node, started: activity.started, step: 0, begin: Date.now() - activity.step * activity.stepMillis };
   }
-  const known = seen.step; // by the answer to another question, where two were under way
+  const known = seen.step; // a concurrent request may already have advanced the step
   const isNew = one => one.number > known;
   seen.step = Math.max(known, activity.step);
   for (const sample of activity.samples.filter(isNew)) {
@@ -155,10 +155,10 @@ function showActivity(activity) {
   at("seen").textContent = `As ${activity.node} sees it, at ${clock(Date.now())}. Reads, latency and watches are those of its own clients.`;
 }
 
-// ---- asking
+// ---- polling
 
 async function ask(path) {
-  const key = location.hash.slice(1); // where a command serves this page
+  const key = location.hash.slice(1); // set if node-agent ui serves this page
   const reply = await fetch(path, { headers: key ? { Authorization: "Bearer " + key } : {}, signal: AbortSignal.timeout(10_000) });
   const answer = await reply.json();
   if (!reply.ok) throw Object.assign(new Error([answer.message, answer.hint].filter(Boolean).join(" ")), { told: true });
