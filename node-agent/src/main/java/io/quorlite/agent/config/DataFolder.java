@@ -86,7 +86,7 @@ public record DataFolder(Path root) {
                     "ETCD_DATA",
                     root + " is a data directory of etcd, which Quorlite cannot open: the node would start empty.",
                     "While etcd runs: etcdctl snapshot save FILE. Then: node-agent restore FILE, with a new --data-dir."
-                            + " See docs/moving.md for other ways.");
+                            + " See docs/migration.md for other ways.");
         }
     }
 

@@ -43,7 +43,7 @@ public final class EtcdSettings {
             entry("log-outputs", LOG),
             entry("enable-log-rotation", LOG),
             entry("log-rotation-config-json", LOG),
-            entry("enable-distributed-tracing", "set tracing.endpoint; see docs/metrics.md"),
+            entry("enable-distributed-tracing", "set tracing.endpoint; see docs/monitoring.md"),
             entry("cert-file", CERTIFICATES),
             entry("key-file", CERTIFICATES),
             entry("trusted-ca-file", CERTIFICATES),
