@@ -9,7 +9,10 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Has the leader forget a backup that nobody goes on sending. The timer's alone. */
+/**
+ * Makes the leader discard a partly uploaded backup after the upload has made no progress for ten minutes. Used only by
+ * the timer thread.
+ */
 final class AbandonedRestore {
     static final Duration SILENCE_MAX = Duration.ofMinutes(10);
 
@@ -20,7 +23,10 @@ final class AbandonedRestore {
     private @Nullable Staging seen;
     private long sinceNanos;
 
-    /** @param drop has all members forget what they have of a restore, by its id; if that is lost, it is asked again */
+    /**
+     * @param drop proposes that all members discard the staged data of the restore with the given id; called again
+     *     later if the proposal is lost
+     */
     AbandonedRestore(
             Supplier<@Nullable Staging> staging, BooleanSupplier leads, LongConsumer drop, LongSupplier nanoClock) {
         this.staging = staging;
@@ -29,7 +35,7 @@ final class AbandonedRestore {
         this.nanoClock = nanoClock;
     }
 
-    /** Every now and then. */
+    /** Checks the upload for progress. Call it periodically. */
     void tick() {
         Staging now = staging.get();
         long nanos = nanoClock.getAsLong();

@@ -15,9 +15,11 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Users and roles as one caller may see and change them: for the most part who has the role root, and everybody where nobody
- * has to say who they are. Futures fail with an {@link AuthException} where that is not allowed, or cannot be, and otherwise
- * with a {@link DatastoreException}. Thread-safe; nothing blocks.
+ * The API for administering users and roles (etcd's Auth service) on behalf of one caller. While authentication is
+ * enabled, most operations require the {@code root} role; while it is disabled, any caller may use them.
+ *
+ * <p>Futures fail with an {@link AuthException} if the operation is not permitted or is invalid, and otherwise with a
+ * {@link DatastoreException}. Thread-safe; no method blocks.
  */
 public final class Accounts {
     private final Supplier<AuthState> auth;
@@ -39,14 +41,17 @@ public final class Accounts {
         this.caller = caller;
     }
 
-    /** Makes a change. It happens whole, and only as long as the caller may, up to the moment it does. */
+    /**
+     * Applies a change to users or roles atomically. The change takes effect only if the caller still has the
+     * {@code root} role when it commits. Fails if the cluster version is below 0.2.
+     */
     public CompletableFuture<Void> change(AuthChange change) {
         return Refusals.translated(version.reaches(0, 2)
                 .thenCompose(reached ->
                         reached ? changes.make(() -> attempt(change)) : CompletableFuture.failedFuture(early())));
     }
 
-    /** Older members would not ask who may what. */
+    /** Returns the error for a cluster below version 0.2, whose older members would not enforce permissions. */
     private static AuthException early() {
         return new AuthException(
                 AuthException.Kind.NOT_FINALIZED,
@@ -54,7 +59,7 @@ public final class Accounts {
                         + " type 'node-agent upgrade finalize' on one of its nodes");
     }
 
-    /** Completes with false where another member's change came in between. */
+    /** Tries the change once. Completes with false if it conflicted with another member's change. */
     private CompletableFuture<Boolean> attempt(AuthChange change) {
         return records.sync().thenCompose(synced -> {
             AuthState now = auth.get();
@@ -64,17 +69,17 @@ public final class Accounts {
         });
     }
 
-    /** All there is to know. */
+    /** Returns all users and roles, read linearizably. Requires the {@code root} role. */
     public CompletableFuture<AuthState> all() {
         return read(now -> now.rights(caller).requireRoot(), now -> now);
     }
 
-    /** The roles of a user, by name; who that is may ask, too. */
+    /** Returns a user's roles, sorted by name. The caller must be that user or have the {@code root} role. */
     public CompletableFuture<List<String>> rolesOf(String user) {
         return read(now -> requireRootOr(isCaller(user), now), now -> now.rolesOf(user));
     }
 
-    /** What a role may, by key; who has it may ask, too. */
+    /** Returns a role's permissions, sorted by key. The caller must have that role or the {@code root} role. */
     public CompletableFuture<List<Permission>> permissionsOf(String role) {
         return read(now -> requireRootOr(hasCaller(role, now), now), now -> now.permissionsOf(role));
     }

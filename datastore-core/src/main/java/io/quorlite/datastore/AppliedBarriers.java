@@ -4,8 +4,8 @@ import io.quorlite.replication.Replication;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Makes this member's state fit for a linearizable read: a read barrier from the log, then a wait
- * until its index is applied here. Thread-safe.
+ * Prepares a linearizable read: obtains a read index from Raft, then waits until this member has applied that index.
+ * Thread-safe.
  */
 final class AppliedBarriers {
     private final Replication replication;
@@ -18,19 +18,22 @@ final class AppliedBarriers {
         this.attempts = attempts;
     }
 
-    /** Completes when what is applied here contains every write acknowledged before the call. */
+    /**
+     * Completes when this member has applied every write acknowledged before the call. Retries while there is no
+     * leader, until the request timeout.
+     */
     CompletableFuture<Void> pass() {
         return attempts.call(this::passOnce);
     }
 
-    /** The same, with an index that is applied here and has all that. */
+    /** Works like {@link #pass}, and completes with the read index, which this member has applied by then. */
     CompletableFuture<Long> passIndex() {
         return attempts.call(() -> replication
                 .readBarrier()
                 .thenCompose(index -> applied.reached(index).thenApply(reached -> index)));
     }
 
-    /** The same without another attempt where there is no leader; without a deadline of its own, too. */
+    /** Makes a single attempt at {@link #pass}, with no retry if there is no leader and no deadline. */
     CompletableFuture<Void> passOnce() {
         return replication.readBarrier().thenCompose(applied::reached);
     }

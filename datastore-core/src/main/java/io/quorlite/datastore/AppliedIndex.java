@@ -8,7 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The index applied here, with its term, as a level to wait for. It knows no time-out: whoever waits keeps a deadline. Thread-safe.
+ * This member's applied index and its term. Callers can wait for an index to be applied; they must enforce their own
+ * timeout. Thread-safe.
  */
 final class AppliedIndex {
     private record Entry(long index, long term) {}
@@ -17,7 +18,7 @@ final class AppliedIndex {
 
     private final PriorityQueue<Waiter> waiters = new PriorityQueue<>(Comparator.comparingLong(Waiter::index));
     private @Nullable DatastoreException stopped; // guarded by waiters
-    private @Nullable DatastoreException paused; // the same
+    private @Nullable DatastoreException paused; // guarded by waiters
     private volatile Entry applied; // written under the lock of waiters
 
     AppliedIndex(long index, long term) {
@@ -28,12 +29,12 @@ final class AppliedIndex {
         return applied.index;
     }
 
-    /** Of the entry at {@link #get}, also while a database that has come further waits to take the place of this one. */
+    /** Returns the term of the entry at {@link #get}, even while a newer snapshot is waiting to be installed. */
     long term() {
         return applied.term;
     }
 
-    /** Completes when {@code index} is applied, on the thread that applies; at once where it is already. */
+    /** Completes on the apply thread when {@code index} is applied, or immediately if it already is. */
     CompletableFuture<Void> reached(long index) {
         if (index <= applied.index) {
             return CompletableFuture.completedFuture(null);
@@ -56,7 +57,7 @@ final class AppliedIndex {
         List<Waiter> due = new ArrayList<>();
         synchronized (waiters) {
             if (paused != null) {
-                return; // what is applied yet goes with the database
+                return; // entries applied now are discarded with the database
             }
             if (index > applied.index) {
                 applied = new Entry(index, term);
@@ -68,7 +69,7 @@ final class AppliedIndex {
         due.forEach(waiter -> waiter.reached.complete(null));
     }
 
-    /** Nothing is applied until {@link #resume}: fails who waits, and who comes. */
+    /** Stops the index from advancing until {@link #resume}, and fails current and future waiters. */
     void pause(DatastoreException reason) {
         List<Waiter> failed;
         synchronized (waiters) {
@@ -78,7 +79,7 @@ final class AppliedIndex {
         failed.forEach(waiter -> waiter.reached.completeExceptionally(reason));
     }
 
-    /** While it is paused: the database is another, which has come to {@code index}. */
+    /** Sets the index and term to those of a database that replaced the old one. Call it only while paused. */
     void replaced(long index, long term) {
         synchronized (waiters) {
             applied = new Entry(index, term);
@@ -97,7 +98,7 @@ final class AppliedIndex {
         return all;
     }
 
-    /** Nothing is applied from now on: fails who waits. */
+    /** Fails all current and future waiters permanently, because no more entries will be applied. */
     void stop(DatastoreException reason) {
         List<Waiter> failed;
         synchronized (waiters) {

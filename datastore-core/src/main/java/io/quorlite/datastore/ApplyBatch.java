@@ -17,13 +17,14 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Committed entries that are applied in one database transaction, and what they did. It ends with the last entry given,
- * or as soon as what it has to hold is large: a few entries may read or delete much, and a log that comes again after a
- * loss of power comes as fast as it can be read. One that has a backup loaded, or SQL databases made or dropped, is the
- * last, too. For one use by the apply thread.
+ * A batch of committed entries that are applied in one database transaction, with their outcomes.
+ *
+ * <p>The batch ends with the last entry given, or earlier if its events and results grow large: a few entries may read
+ * or delete many keys, and a log replay after a power loss delivers entries as fast as they can be read. An entry that
+ * restores a backup, or creates or drops an SQL database, also ends the batch. Used once, by the apply thread.
  */
 final class ApplyBatch implements StoreState.Batch {
-    /** So many bytes of events and results are held until a batch is committed; one entry may exceed it. */
+    /** The limit on the bytes of events and results buffered until the batch commits. The last entry may exceed it. */
     static final long PRODUCED_BYTES_MAX = 8L << 20;
 
     private final Iterator<CommittedEntry> entries;
@@ -42,10 +43,11 @@ final class ApplyBatch implements StoreState.Batch {
     private boolean changesDatabases;
 
     /**
-     * @param entries at least one is taken
-     * @param awaited whether somebody here may wait for a result; others are let go at once
-     * @param trail is told the state's hashes after each entry
-     * @param resultBytesMax the heap that the results of one entry may take
+     * @param entries the entries to apply; at least one is consumed
+     * @param awaited tests whether a caller on this member may be waiting for a result; other results are discarded
+     *     immediately
+     * @param trail receives the state hashes after each entry
+     * @param resultBytesMax the heap limit for the results of one entry
      */
     ApplyBatch(
             Iterator<CommittedEntry> entries,
@@ -62,10 +64,10 @@ final class ApplyBatch implements StoreState.Batch {
         this.resultBytesMax = resultBytesMax;
     }
 
-    /** An entry with the commands in it whose results are awaited here, and these results. */
+    /** One entry's term, its proposals for which a local caller is waiting, and their outcomes. */
     record Answered(long term, List<Proposal> proposals, List<Outcome> outcomes) {}
 
-    /** A round of an SQL database, with about the bytes that it takes. */
+    /** A commit group of an SQL database, with its approximate size in bytes and its log position. */
     record Round(SqlRound round, long bytes, long index, long term) {}
 
     @Override
@@ -86,7 +88,7 @@ final class ApplyBatch implements StoreState.Batch {
         store.commit(entry.index(), entry.term(), machine.stateHash(), () -> {
             counts.committed(System.nanoTime() - begunNanos);
             if (machine.publishAuth()) {
-                hub.rightsChanged(); // before the events: who lost the right to them does not hear them
+                hub.rightsChanged(); // before the events, so that watchers who lost permission do not get them
             }
             events.publish(hub);
         });
@@ -136,27 +138,27 @@ final class ApplyBatch implements StoreState.Batch {
         return lastTerm;
     }
 
-    /** Each entry in order, also one without any. */
+    /** Returns one element per applied entry, in log order, including entries with no awaited proposal. */
     List<Answered> answered() {
         return answered;
     }
 
-    /** What may concern others than the database and its watchers. */
+    /** Returns the outcomes other than key writes, which components besides the database and watches may need. */
     List<Outcome> followed() {
         return followed;
     }
 
-    /** Whether a backup is to take the place of the data now. */
+    /** Returns whether the last entry requires the data to be replaced by a backup. */
     boolean isLoading() {
         return loading;
     }
 
-    /** Those of SQL databases, in order. */
+    /** Returns the commit groups of SQL databases in this batch, in log order. */
     List<Round> rounds() {
         return rounds;
     }
 
-    /** Whether SQL databases were made or dropped, behind all rounds. */
+    /** Returns whether the last entry created or dropped SQL databases. That change follows all of {@link #rounds}. */
     boolean changesDatabases() {
         return changesDatabases;
     }

@@ -5,9 +5,9 @@ import io.quorlite.statemachine.Outcome;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
-/** What became of the committed stream here. Added to by the apply thread, read by any. */
+/** Metrics about applying committed entries on this member. Written by the apply thread, readable from any thread. */
 final class ApplyCounts {
-    /** etcd's: a request that takes longer is a slow one. */
+    /** The duration above which an apply counts as slow; the same threshold as in etcd. */
     private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private static final long COMMIT_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(1);
@@ -19,7 +19,7 @@ final class ApplyCounts {
     private final LongAdder leasesGranted = new LongAdder();
     private final LongAdder leasesRevoked = new LongAdder();
     private final LongAdder leaderChanges = new LongAdder();
-    private long leaderId; // the apply thread's own
+    private long leaderId; // used only by the apply thread
     private volatile boolean installing;
 
     ApplyCounts(OperationCounts operations) {
@@ -47,7 +47,9 @@ final class ApplyCounts {
         }
     }
 
-    /** @param newLeaderId 0 for none */
+    /**
+     * @param newLeaderId the new leader's member id, or 0 if there is no leader
+     */
     void leaderChanged(long newLeaderId) {
         if (newLeaderId != 0 && newLeaderId != leaderId) {
             leaderChanges.increment();

@@ -13,8 +13,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls that need the leader and change nothing, so that one that fails for want of a leader may be made again: at each
- * {@link #tick}, until its deadline. Attempts of one call follow one another, they never overlap. Thread-safe.
+ * Retries read-only calls that need the leader. A call that fails because no leader is available is retried at each
+ * {@link #tick} until its deadline. Attempts of the same call never overlap. Thread-safe.
  */
 final class Attempts {
     private static final Set<Kind> FOR_WANT_OF_A_LEADER =
@@ -22,7 +22,7 @@ final class Attempts {
 
     private final long timeoutNanos;
     private final LongSupplier nanoClock;
-    /** By number, oldest first: in which order calls are made again must not depend on where they lie in memory. */
+    /** The pending calls, oldest first, so that the retry order is deterministic and independent of identity hashes. */
     private final ConcurrentSkipListMap<Long, Call<?>> open = new ConcurrentSkipListMap<>();
 
     private final AtomicLong lastNumber = new AtomicLong();
@@ -33,18 +33,21 @@ final class Attempts {
         this.nanoClock = nanoClock;
     }
 
-    /** Completes as the first attempt does that does not fail for want of a leader; by the deadline in any case. */
+    /**
+     * Runs {@code attempt}, retrying after {@code NO_LEADER}, {@code LEADER_CHANGED} and {@code TIMEOUT} errors. The
+     * future fails if the deadline passes first.
+     */
     <T> CompletableFuture<T> call(Supplier<CompletableFuture<T>> attempt) {
         return call(attempt, FOR_WANT_OF_A_LEADER);
     }
 
-    /** The same for calls that other refusals are worth another attempt for. */
+    /** Runs {@code attempt}, retrying until the deadline after errors whose kind is in {@code passing}. */
     <T> CompletableFuture<T> call(Supplier<CompletableFuture<T>> attempt, Set<Kind> passing) {
         Call<T> call = new Call<>(lastNumber.incrementAndGet(), attempt, passing, nanoClock.getAsLong() + timeoutNanos);
         if (stopped == null) {
             call.attempt();
         }
-        if (!call.result.isDone()) { // most calls are answered at once, and nobody need know of them
+        if (!call.result.isDone()) { // most calls complete immediately and need no tracking
             open.put(call.number, call);
             DatastoreException reason = stopped;
             if (reason != null) {
@@ -56,9 +59,7 @@ final class Attempts {
         return call.result;
     }
 
-    /**
-     * Makes those calls again that need it and fails those whose deadline has passed. To be called every now and then.
-     */
+    /** Retries the calls that are waiting for a retry and fails those past their deadline. Call it periodically. */
     void tick() {
         long now = nanoClock.getAsLong();
         for (Call<?> call : open.values()) {
@@ -99,7 +100,7 @@ final class Attempts {
             wantsAnotherAttempt = false;
             supplier.get().whenComplete((value, failure) -> {
                 if (failure == null) {
-                    result.complete(value); // first: whoever enters the call looks again whether it is done
+                    result.complete(value); // before the removal: call() rechecks isDone after it registers the call
                     open.remove(number);
                 } else {
                     refused(Refusals.of(failure));
@@ -129,7 +130,7 @@ final class Attempts {
         }
     }
 
-    /** As the failure of an attempt: ask again. */
+    /** Returns a "not leader" error, which causes a retry if an attempt fails with it. */
     static ReplicationException notLeading() {
         return new ReplicationException(ReplicationException.Kind.NOT_LEADER, "the member asked does not lead");
     }

@@ -27,8 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes backups of a member that goes on serving, one at a time: a copy as followers are sent it, which is
- * hashed and made into a backup beside the live store, at a gentle pace. Blocks. Thread-safe.
+ * Creates online backups of this member, one at a time. It takes the same kind of snapshot that followers receive, then
+ * hashes it and writes the backup file, throttled so that the live store is not slowed down. Methods block.
+ * Thread-safe.
  */
 final class BackupCalls {
     private static final Logger log = LoggerFactory.getLogger(BackupCalls.class);
@@ -59,17 +60,20 @@ final class BackupCalls {
         this.sent = new SentBackups(directory.staging(), nanoClock);
     }
 
-    /** Takes the room back from those who are sent a backup and do not take it. To be called now and then. */
+    /** Reclaims the disk space of backup downloads whose client has stopped reading. Call it periodically. */
     void lookAtSent() {
         sent.look();
     }
 
-    /** A backup to be sent, as {@link #write(Path, Set)} makes it; closing the channel gives its room back. */
+    /**
+     * Creates a temporary backup as {@link #write(Path, Set)} does and opens it for download. Closing the channel frees
+     * its disk space.
+     */
     FileChannel open(Set<String> without) throws IOException {
         return sent.open(file -> write(file, without));
     }
 
-    /** The same for etcd. */
+    /** Creates a temporary backup in etcd's snapshot format and opens it for download. */
     FileChannel openForEtcd() throws IOException {
         return sent.open(file -> write(file, copy -> {
             var unused = state.copyTo(copy);
@@ -78,7 +82,11 @@ final class BackupCalls {
         }));
     }
 
-    /** @param without the names of SQL databases that are not to be in it */
+    /**
+     * Writes a backup to {@code file}.
+     *
+     * @param without the names of the SQL databases to exclude
+     */
     Backup write(Path file, Set<String> without) throws IOException {
         return write(file, copy -> {
             StorePosition position = copies.copyTo(copy, without).position();
@@ -88,7 +96,7 @@ final class BackupCalls {
         });
     }
 
-    /** Makes a file of a copy that is to be made. */
+    /** A backup format: writes a snapshot to the given temporary path and converts it to the backup file. */
     @FunctionalInterface
     private interface Form<T> {
         T write(Path copy) throws IOException;
@@ -112,7 +120,7 @@ final class BackupCalls {
         }
     }
 
-    /** Whoever joined has an empty store until the others have sent theirs, and that is no backup of the cluster. */
+    /** Rejects the backup on a joining member, whose store is empty until it has received the cluster's data. */
     private void requireData() {
         if (directory.identity().initialMembers().isEmpty() && state.position().appliedIndex() == 0) {
             throw new DatastoreException(Kind.OVERLOADED, "this member has no data yet: the others are to send it");
@@ -120,8 +128,8 @@ final class BackupCalls {
     }
 
     /**
-     * Waits for all that was acknowledged until now. Where the others cannot be asked, the backup has what this member has:
-     * it may be the last one.
+     * Waits until all writes acknowledged so far are applied. If no quorum is reachable, the backup proceeds with the
+     * local data, because this may be the last surviving member.
      */
     private void catchUp() {
         try {
@@ -131,7 +139,7 @@ final class BackupCalls {
         }
     }
 
-    /** A backup must not be what keeps clients from writing. */
+    /** Rejects the backup if it would leave too little disk space for clients' writes. */
     private void requireRoom(Path file) throws IOException {
         DatabaseSize size = state.size();
         Path target = Objects.requireNonNull(file.toAbsolutePath().getParent());
@@ -144,12 +152,12 @@ final class BackupCalls {
         }
     }
 
-    /** For work beside this member. */
+    /** Returns a throttle for background work that competes with this member's writes. */
     Pace pace() {
         return Pace.beside(() -> state.position().appliedIndex());
     }
 
-    /** What a backup of this member's data says of itself. */
+    /** Returns the metadata for a backup of this member's data at {@code position}. */
     Backup describe(StorePosition position, int hash) {
         MemberIdentity identity = directory.identity();
         String version = BackupCalls.class.getPackage().getImplementationVersion();

@@ -9,10 +9,10 @@ import java.time.InstantSource;
 import java.util.function.LongSupplier;
 
 /**
- * Backups that are made here, and those that take the place of the data.
+ * The components for creating and restoring backups.
  *
- * @param formerData what was there before a restore, which becomes a backup, too
- * @param abandoned restores that do not go on
+ * @param formerData turns the data that a restore replaced into a backup
+ * @param abandoned cleans up restores whose upload has stalled
  */
 record BackupParts(BackupCalls calls, FormerData formerData, RestoreCalls restores, AbandonedRestore abandoned) {
     static BackupParts of(
@@ -52,7 +52,7 @@ record BackupParts(BackupCalls calls, FormerData formerData, RestoreCalls restor
                         nanoClock));
     }
 
-    /** What keeps this member from loading a backup; empty for nothing. */
+    /** Returns the reason why this member cannot restore the backup, or an empty string if it can. */
     private static String obstacle(RollCall.Question backup, StoreState state, StoreCopies copies, HealthParts health) {
         long bytes = backup.bytes();
         if (!StoreFile.knowsSchema(backup.schema())) {
@@ -67,7 +67,7 @@ record BackupParts(BackupCalls calls, FormerData formerData, RestoreCalls restor
                     + " MiB, which is too small for the backup's keys; restart it with a heap of "
                     + HeapLimits.heapFor(backup.indexBytes()) + " or more";
         }
-        // In the log, beside the data, and in its place; and the old data as a backup.
+        // The backup is stored three times (Raft log, staging tables, new database), and the old data becomes a backup.
         long needed = 3 * bytes + state.size().inUseBytes() + copies.databaseBytes();
         return health.disk().canLend(needed)
                 ? ""

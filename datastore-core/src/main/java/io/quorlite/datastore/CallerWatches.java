@@ -11,9 +11,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the caller who opened a stream may watch, as applied here.
+ * The watch permissions of the caller that opened a watch stream.
  *
- * @param auth users and roles as applied here
+ * @param auth supplies the users and roles as applied on this member
  */
 record CallerWatches(Caller caller, Supplier<AuthState> auth) implements WatchRights {
     @Override
@@ -21,7 +21,11 @@ record CallerWatches(Caller caller, Supplier<AuthState> auth) implements WatchRi
         return refusal(rights -> rights.requireRead(keys));
     }
 
-    /** Who was nobody when that was enough, or got another password, can prove to be somebody; its watches go on then. */
+    /**
+     * Returns the error that closes the whole stream, or null if the caller is still authenticated. A client that
+     * connected before authentication was enabled, or whose password changed, can then authenticate and resume its
+     * watches.
+     */
     @Override
     public @Nullable RuntimeException end() {
         return refusal(Rights::requireUser);

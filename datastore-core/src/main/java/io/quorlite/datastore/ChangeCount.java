@@ -8,25 +8,25 @@ import java.util.List;
 import java.util.function.ToLongFunction;
 
 /**
- * How many changes a transaction may come to. A main revision has room for so many; what has more goes on in the next
- * one, where readers could see half of it. Pure.
+ * Computes an upper bound on the number of key changes that a transaction makes. One main revision holds a limited
+ * number of changes; the excess would spill into the next revision, so readers could see a partial transaction. Pure.
  */
 final class ChangeCount {
     private ChangeCount() {}
 
     /**
-     * Not fewer than {@code txn} would make on the keys that are there; where that is more
-     * than there is room for, as few as can be told.
+     * Returns an upper bound on the changes that {@code txn} makes to the current keys. If a quick estimate exceeds the
+     * limit of one revision, a tighter bound is computed.
      *
-     * @param alive counts the keys alive in a range
+     * @param alive counts the live keys in a range
      */
     static long atMost(Txn txn, ToLongFunction<KeyRange> alive) {
         long puts = puts(txn);
         long deletions = deletions(txn, alive);
         if (puts + deletions <= Revision.SUB_LIMIT) {
-            return puts + deletions; // as nearly always: to count all keys would cost more than many a write
+            return puts + deletions; // the usual case; avoids counting all keys, which costs more than most writes
         }
-        // However often ranges overlap, no key is deleted more often than it was there or put.
+        // Even if ranges overlap, each deletion needs a key that already existed or that the transaction put.
         return puts + Math.min(deletions, alive.applyAsLong(KeyRange.all()) + puts);
     }
 

@@ -6,9 +6,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Closes a member on a thread of its own, which nobody interrupts. On the caller's an interrupt
- * would cut every wait short, close the file that is just written, and give the directory away
- * while the log still writes to it. Thread-safe.
+ * Closes a member on a dedicated thread that is never interrupted. On the caller's thread, an interrupt would abort
+ * every wait, close a file in mid-write, and unlock the directory while the Raft log is still writing to it.
+ * Thread-safe.
  */
 final class Closing {
     private final String name;
@@ -18,8 +18,8 @@ final class Closing {
     private @Nullable Thread thread; // guarded by this
 
     /**
-     * @param told run when {@code work} has ended, before anybody's
-     *     {@link #run} returns; more than once, and on any thread
+     * @param told the callback to run after {@code work} has finished and before {@link #run} returns; may run more
+     *     than once, on any thread
      */
     Closing(String name, Runnable work, Runnable told) {
         this.name = name;
@@ -28,13 +28,14 @@ final class Closing {
     }
 
     /**
-     * Begins where that has not been done, and waits for the end; an interrupt meanwhile is handed on afterwards.
+     * Starts closing, unless already started, and waits for it to finish. An interrupt does not end the wait; the
+     * thread's interrupt status is restored afterwards.
      *
-     * @return whether it has come to its end within {@code longest}; if not it goes on
+     * @return true if closing finished within {@code longest}; otherwise it continues in the background
      */
     boolean run(Duration longest) {
         if (begun() == Thread.currentThread()) {
-            return true; // whoever was told closes again
+            return true; // reentrant call from the completion callback
         }
         if (!awaitEnd(longest)) {
             return false;
@@ -43,7 +44,7 @@ final class Closing {
         return true;
     }
 
-    /** Begins where that has not been done, and goes on by itself. */
+    /** Starts closing in the background, unless already started. */
     void begin() {
         var unused = begun();
     }

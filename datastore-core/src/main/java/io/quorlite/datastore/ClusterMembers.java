@@ -10,54 +10,66 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Changes the group by one member at a time. All changes are the leader's to make: elsewhere they fail as not led.
- * Each completes when it is committed. One that must not be made as things stand, for it would leave too few voters
- * that answer, say, fails as {@link DatastoreException.Kind#MEMBERSHIP} and changed nothing; after any other
- * failure look again. Thread-safe; nothing blocks.
+ * The API for Raft membership changes, one member at a time.
+ *
+ * <p>Only the leader can make changes; on other members they fail. A change's future completes when the change is
+ * committed. A change that is currently unsafe, for example because too few reachable voters would remain, fails with
+ * {@link DatastoreException.Kind#MEMBERSHIP} and has no effect. After any other failure, read the membership again to
+ * find out whether the change took effect.
+ *
+ * <p>Thread-safe; no method blocks.
  */
 public interface ClusterMembers {
-    /** The committed members as known here. */
+    /** Returns the committed membership as known to this member. */
     List<Member> all();
 
-    /** Those that were removed, by the names that they had, as known here. */
+    /** Returns the removed members known to this member, with the names that they had. */
     default List<Member> former() {
         return List.of();
     }
 
     /**
-     * Why the quorum does not stand it that {@code action} is done to a member now, in a sentence for a person; empty
-     * if it does. The one guard for every way of taking a voter away. For the leader to say. Whoever acts on the answer
-     * asks again for a while, with the time since it began to ask: else a voter counts that answered and is gone.
+     * Checks whether applying {@code action} to a member now would endanger the quorum. This is the single safety check
+     * for every operation that takes a voter away. Call it on the leader.
      *
-     * @param heardWithin voters that answered during this time count as there
+     * <p>A caller that acts on the result should repeat the check for a while, passing the time since its first check
+     * as {@code heardWithin}. Otherwise a voter that failed just after its last response still counts as reachable.
+     *
+     * @param heardWithin voters that responded within this period count as reachable
+     * @return a human-readable reason why the action is unsafe, or empty if it is safe
      */
     default Optional<String> refusal(QuorumGuard.Action action, long memberId, Duration heardWithin) {
         return Optional.empty();
     }
 
-    /** Has {@code belongings} end with each member that is removed, whoever removes it, and with those that were. */
+    /**
+     * Registers a cleanup of per-member system records. It runs for every member that is removed, by any caller, and
+     * for members that were removed earlier.
+     */
     default void clearWithMember(MemberBelongings belongings) {}
 
-    /** How far each has come; empty where this member does not lead. */
+    /** Returns each member's replication progress, or an empty list if this member is not the leader. */
     List<MemberProgress> progress();
 
     /**
-     * Adds a newcomer, whose id, name and address nobody has, without a vote. It must be running:
-     * one that the leader cannot reach within seconds is refused, and nothing has changed then.
-     * Completes when it has answered as a member, too.
+     * Adds a learner (a non-voting member). Its id, name and address must be unused, and it must already be running: if
+     * the leader cannot reach it within a few seconds, the future fails and nothing changes. Completes once the learner
+     * has also responded as a member.
      */
     CompletableFuture<Void> addLearner(Member member);
 
-    /** Gives a learner a vote. One that does not catch up within seconds is refused. */
+    /** Promotes a learner to a voter. Fails if the learner does not catch up within a few seconds. */
     CompletableFuture<Void> promote(long memberId);
 
-    /** Takes a voter's vote, who stays as a learner. */
+    /** Demotes a voter to a learner. */
     CompletableFuture<Void> demote(long memberId);
 
     /**
-     * Removes a member for good: an id never comes back. Again for one that is removed already, it completes. The
-     * leader is not removed: leadership goes to another first. With it goes what belonged to it, see
-     * {@link #clearWithMember}: before this completes, or, where the leader does not live to do it, by the next one.
+     * Removes a member permanently; its id is never reused. Succeeds if the member is already removed. The leader
+     * cannot be removed: transfer leadership first.
+     *
+     * <p>The member's system records (see {@link #clearWithMember}) are cleaned up before the future completes or, if
+     * the leader fails first, by the next leader.
      */
     CompletableFuture<Void> remove(long memberId);
 }

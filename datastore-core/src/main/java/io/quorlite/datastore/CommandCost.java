@@ -20,15 +20,15 @@ import org.jspecify.annotations.Nullable;
 
 /** Estimates what a command costs: bytes in the log, operations to apply, bytes it may add to the database. Pure. */
 final class CommandCost {
-    /** Header, numbers and flags of a command, an operation, a compare; rounded up. */
+    /** The bytes for the header, numbers and flags of a command, operation or compare, rounded up. */
     private static final int OVERHEAD_BYTES = 64;
 
-    /** The same of a transaction or a text in a round of SQL. */
+    /** The encoding overhead in bytes of one transaction or SQL string in a commit group. */
     private static final int SQL_OVERHEAD_BYTES = 16;
 
     private CommandCost() {}
 
-    /** About the bytes it takes in an entry, rather too many. */
+    /** Returns the command's approximate size in a log entry, in bytes, erring on the high side. */
     static int bytes(Command command) {
         if (command instanceof Command.Write write) {
             return saturated(bytes(write.txn(), OVERHEAD_BYTES));
@@ -60,18 +60,19 @@ final class CommandCost {
     }
 
     private static long bytes(String text) {
-        return 3L * text.length(); // no character has more in UTF-8
+        return 3L * text.length(); // at most 3 UTF-8 bytes per char
     }
 
-    /** How many operations it counts for in an entry, 1 at least. */
+    /** Returns the number of operations that the command adds to a log entry; at least 1. */
     static int operations(Command command) {
         Command asked = command instanceof Command.By by ? by.command() : command;
         return asked instanceof Command.Write write ? Math.max(1, operations(write.txn())) : 1;
     }
 
     /**
-     * About the bytes it may add to the database; 0 if it is to be taken whatever the quota: it adds none, or, as
-     * system records do, it is what a full store is mended with.
+     * Returns the approximate number of bytes that the command may add to the database. Returns 0 for commands that are
+     * exempt from the quota: those that add nothing, and those needed to recover a full store, such as system record
+     * writes.
      */
     static long growth(Command command) {
         if (command instanceof Command.Write write) {
@@ -104,7 +105,7 @@ final class CommandCost {
         return growth;
     }
 
-    /** The bytes of its keys and values. */
+    /** Returns the total size of the transaction's keys and values, in bytes. */
     static long payloadBytes(Txn txn) {
         return bytes(txn, 0);
     }
@@ -123,7 +124,7 @@ final class CommandCost {
     }
 
     private static long bytes(SqlRound round) {
-        Set<String> texts = new HashSet<>(); // each is there once
+        Set<String> texts = new HashSet<>(); // each distinct SQL string is encoded once
         long bytes = OVERHEAD_BYTES;
         for (SqlTransaction transaction : round.transactions()) {
             bytes += SQL_OVERHEAD_BYTES;

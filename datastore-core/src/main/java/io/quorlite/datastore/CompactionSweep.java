@@ -13,29 +13,31 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes what compactions superseded, a slice at a time between batches of entries: without pauses while no writes
- * come in, else at a thirtieth of the writer's time, or as much more as it takes to be faster than they are.
- * Thread-safe; slices run on the maintenance thread, which takes turns with the apply thread as the writer.
+ * Deletes the rows that compaction made obsolete, in small slices between apply batches.
+ *
+ * <p>While there are no writes, slices run back to back. Under write load the sweep uses a thirtieth of the writer's
+ * time, or more if it would otherwise fall behind the writes. Thread-safe; slices run on the maintenance thread, which
+ * shares the write lock with the apply thread.
  */
 final class CompactionSweep {
     /**
-     * A slice keeps the apply thread waiting for half a millisecond; for two
-     * where rows that stay lie between those that go.
+     * The maximum rows per slice. A slice blocks the apply thread for about 0.5 ms, or 2 ms if obsolete rows are
+     * interleaved with live ones.
      */
     private static final int SLICE_ROWS_MAX = 200;
 
-    /** How many times as long as a slice the pause after it is, for the apply thread, where writes come in. */
+    /** The pause after a slice under write load, as a multiple of the slice's duration. */
     private static final int PAUSE_SHARE = 29;
 
     /**
-     * How many revisions may be written between two slices: at full load the sweep has to be faster than the writes, or
-     * each compaction would find more to sweep than the one before.
+     * The maximum number of revisions written between two slices. At full load the sweep must outpace the writes, or
+     * each compaction would leave more to sweep than the previous one.
      */
     private static final int REVISIONS_PER_SLICE = SLICE_ROWS_MAX / 3;
 
     /**
-     * As {@link #PAUSE_SHARE}, where the next compaction came before this one was swept:
-     * what is superseded must not grow without end.
+     * Replaces {@link #PAUSE_SHARE} if another compaction arrives before the sweep has finished, so that obsolete rows
+     * do not accumulate without limit.
      */
     private static final int PAUSE_SHARE_BEHIND = 1;
 
@@ -48,7 +50,7 @@ final class CompactionSweep {
     private boolean scheduled; // guarded by this
     private boolean again; // guarded by this
     private boolean behind; // guarded by this
-    private long revisionSeen; // the maintenance thread's, as the next
+    private long revisionSeen; // this and seenNanos are used only by the maintenance thread
     private long seenNanos = System.nanoTime();
 
     CompactionSweep(StoreState state, ScheduledExecutorService maintenance, Consumer<Throwable> fatal) {
@@ -57,13 +59,13 @@ final class CompactionSweep {
         this.fatal = fatal;
     }
 
-    /** A compaction was applied. */
+    /** Schedules a sweep after a compaction was applied. */
     synchronized void compacted() {
         behind = scheduled;
         wake();
     }
 
-    /** There may be something to do. */
+    /** Schedules a slice, unless one is scheduled already, to check for remaining work. */
     synchronized void wake() {
         again = true;
         if (!scheduled) {
@@ -72,7 +74,7 @@ final class CompactionSweep {
         }
     }
 
-    /** Completes when nothing of compactions applied before the call is left to do. */
+    /** Completes when all compactions applied before the call have been fully swept. */
     synchronized CompletableFuture<Void> swept() {
         CompletableFuture<Void> swept = new CompletableFuture<>();
         waiters.add(swept);
@@ -114,7 +116,7 @@ final class CompactionSweep {
             }
         } catch (DatastoreException stopped) {
             synchronized (this) {
-                scheduled = false; // who has another database put here wakes it
+                scheduled = false; // the code that replaces the database calls wake() again
             }
             return;
         } catch (RuntimeException | Error e) {
@@ -133,7 +135,7 @@ final class CompactionSweep {
         return written == 0 ? 0 : Math.min(slice.nanos * PAUSE_SHARE, elapsed / written * REVISIONS_PER_SLICE);
     }
 
-    /** One slice, and what it saw. */
+    /** One slice of the sweep. Records its duration, the current revision and whether work remains. */
     private static final class Slice implements StoreState.Batch {
         private boolean pending;
         private long nanos;
@@ -141,7 +143,7 @@ final class CompactionSweep {
 
         @Override
         public void write(Store store, KvStateMachine machine) {
-            long start = System.nanoTime(); // not before: the wait for the apply thread is no work
+            long start = System.nanoTime(); // measured here to exclude the wait for the write lock
             pending = store.isCompactionPending() && !store.compactSlice(SLICE_ROWS_MAX);
             nanos = System.nanoTime() - start;
             revision = store.position().revision();

@@ -5,8 +5,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What is damaged in the store of an only member, which nobody can give it again but a backup. Whoever reads it is refused;
- * all else is served, as each row has its own checksum. Thread-safe.
+ * Tracks corrupt rows in a single-node cluster, where only a backup can repair them. Reads of those rows fail; all
+ * other rows are still served, because each row has its own checksum. Thread-safe.
  */
 final class DamagedRows {
     private static final Logger log = LoggerFactory.getLogger(DamagedRows.class);
@@ -18,7 +18,10 @@ final class DamagedRows {
         this.name = name;
     }
 
-    /** Returns whether the member may go on: not where SQLite says that its file is damaged, for a write could make it worse. */
+    /**
+     * Records the corruption and returns whether the member may keep running. Returns false if SQLite itself reports
+     * the file as corrupt, because a write could make that worse.
+     */
     boolean isBearable(CorruptDatabaseException damage) {
         if (damage.getCause() != null) {
             return false;
@@ -39,7 +42,7 @@ final class DamagedRows {
         return !last.isEmpty();
     }
 
-    /** Other data is in the place of what was damaged. */
+    /** Clears the recorded corruption after the database was replaced. */
     void replaced() {
         last = "";
     }

@@ -36,13 +36,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cluster's SQL databases by name. A name is of letters, digits, dots, dashes and underscores, at most 100 of them, and begins
- * with a letter or digit; case counts.
+ * The API for the cluster's replicated SQL databases. A database name consists of at most 100 letters, digits, dots,
+ * dashes and underscores, starts with a letter or digit, and is case-sensitive.
  *
- * <p>Futures fail with a {@link DatastoreException}. Thread-safe; nothing here blocks.
+ * <p>Futures fail with a {@link DatastoreException}. Thread-safe; only the methods that export a database block.
  */
 public final class Databases {
-    /** So many there are at most. */
+    /** The maximum number of SQL databases in a cluster. */
     static final int COUNT_MAX = 1_000;
 
     private final String node;
@@ -60,12 +60,13 @@ public final class Databases {
 
     /**
      * @param node this member's name
-     * @param open the databases as this member has them
-     * @param timer ends statements that take too long
-     * @param leading whether this member does, as of a moment ago
-     * @param elected the same as of now, which costs more
-     * @param replaceable whether others may have what is lost here
-     * @param leaders ways to whoever does, where {@link LeaderSessions} has what {@link #ofThisMember} gives
+     * @param open this member's replicas of the databases
+     * @param timer cancels statements that time out
+     * @param leading whether this member is the leader, from a recently cached status
+     * @param elected whether this member is the leader right now; more expensive than {@code leading}
+     * @param replaceable whether other members may have data that this member lost
+     * @param leaders creates transports to the current leader, whose {@link LeaderSessions} opens sessions with
+     *     {@link #ofThisMember}
      */
     Databases(
             String node,
@@ -95,10 +96,10 @@ public final class Databases {
     }
 
     /**
-     * Makes an empty database; does nothing where there is one of that name. All members must run version 0.2 or a later one for good:
-     * see {@link Datastore#finalizeUpgrade}.
+     * Creates an empty database, or does nothing if the name exists. Requires cluster version 0.2 or later: see
+     * {@link Datastore#finalizeUpgrade}.
      *
-     * @throws IllegalArgumentException if a database cannot have that name
+     * @throws IllegalArgumentException if the name is invalid
      */
     public CompletableFuture<Void> create(String name) {
         requireName(name);
@@ -113,7 +114,7 @@ public final class Databases {
         }
     }
 
-    /** Deletes a database with all that is in it. Completes with false where there is none of that name. */
+    /** Deletes a database and all its data. Completes with false if there is no database with that name. */
     public CompletableFuture<Boolean> drop(String name) {
         AtomicBoolean found = new AtomicBoolean();
         return !DatabaseRecord.isName(name)
@@ -121,20 +122,23 @@ public final class Databases {
                 : change(() -> dropOnce(name, found)).thenApply(done -> found.get());
     }
 
-    /** Those that this member knows, in order. It may not have heard yet of what others made or dropped just now. */
+    /**
+     * Returns the sorted names of the databases. This is a local read, so it may miss very recent changes made through
+     * other members.
+     */
     public List<String> names() {
         return records.list(DatabaseRecord.PREFIX).stream()
                 .map(record -> DatabaseRecord.decode(record).name())
                 .toList();
     }
 
-    /** How they stand on this member, by name. */
+    /** Returns the status of each database on this member, sorted by name. */
     public List<DatabaseStatus> status() {
         List<DatabaseStatus> all = new ArrayList<>();
         for (SystemRecord each : records.list(DatabaseRecord.PREFIX)) {
             DatabaseRecord named = DatabaseRecord.decode(each);
             SqlDatabase database = open.get(named.id());
-            if (database != null) { // else it is just being made
+            if (database != null) { // null while the database is being created
                 all.add(new DatabaseStatus(
                         named.name(),
                         database.bytes(),
@@ -146,21 +150,25 @@ public final class Databases {
         return all;
     }
 
-    /** How long their files may become together, where this member leads; 0 for no quota. */
+    /**
+     * Returns the limit on the total size of all database files, in bytes, or 0 for no limit. The limit applies while
+     * this member is the leader.
+     */
     public long quotaBytes() {
         return open.quota().bytes();
     }
 
     /**
-     * Changes it from the next statement on; until the next start, which takes the configured one again.
+     * Sets this member's limit on the total size of all database files, effective from the next statement. The value is
+     * not persisted: a restart restores the configured quota.
      *
-     * @param bytes 0 for no quota
+     * @param bytes the limit, or 0 for no limit
      */
     public void quotaBytes(long bytes) {
         open.quota().set(bytes);
     }
 
-    /** How long these files are with all that is committed. */
+    /** Returns the total size of all database files with all committed data, in bytes, as counted against the quota. */
     public long fileBytes() {
         return open.quota().usedBytes();
     }
@@ -177,11 +185,12 @@ public final class Databases {
                         + " type 'node-agent upgrade finalize' on one of its nodes, or call Datastore.finalizeUpgrade()");
     }
 
-    /** Completes with false where another member's change came in between. */
+    /** Tries once to create the database. Completes with false if that conflicted with another member's change. */
     private CompletableFuture<Boolean> createOnce(String name) {
         String record = DatabaseRecord.recordOf(name);
         return records.sync().thenCompose(synced -> {
-            Optional<SystemRecord> last = records.get(DatabaseRecord.LAST_ID); // first: it tells of whom the list lacks
+            // read first, so that its version reveals later creations
+            Optional<SystemRecord> last = records.get(DatabaseRecord.LAST_ID);
             if (records.get(record).isPresent()) {
                 // The apply thread publishes another member's record before it opens the database. A read barrier waits
                 // for both.
@@ -220,26 +229,37 @@ public final class Databases {
     }
 
     /**
-     * A database for the JDBC driver; the first connection makes it where it is not there, as SQLite does.
+     * Returns a JDBC data source for a database. As in SQLite, the first connection creates the database if it does not
+     * exist.
      *
-     * @throws IllegalArgumentException if a database cannot have that name
+     * @throws IllegalArgumentException if the name is invalid
      */
     public QuorliteDataSource dataSource(String name) {
         return new QuorliteDataSource(source(name));
     }
 
-    /** The same without JDBC. */
+    /**
+     * Returns a source of low-level (non-JDBC) sessions for a database. The first session creates the database if it
+     * does not exist.
+     *
+     * @throws IllegalArgumentException if the name is invalid
+     */
     public SessionSource source(String name) {
         return source(name, true);
     }
 
-    /** @param create whether the first session makes it where it is not there */
+    /**
+     * Returns a source of low-level (non-JDBC) sessions for a database.
+     *
+     * @param create whether the first session creates the database if it does not exist
+     * @throws IllegalArgumentException if the name is invalid
+     */
     public SessionSource source(String name, boolean create) {
         requireName(name);
         return new NamedDatabase(this, node, name, create);
     }
 
-    /** As URLs find them that name this member. */
+    /** Returns the handle through which the JDBC driver resolves URLs that name this member. */
     EmbeddedNodes.Node forUrls() {
         return new EmbeddedNodes.Node() {
             @Override
@@ -254,37 +274,41 @@ public final class Databases {
         };
     }
 
-    /** Completes when this member knows of all that were made or dropped before. */
+    /** Completes when this member has applied all database creations and drops acknowledged before the call. */
     CompletableFuture<Void> sync() {
         return records.sync();
     }
 
-    /** The database as this member has it; null where it knows of none with that name. */
+    /** Returns this member's replica of the named database, or null if this member knows no such database. */
     @Nullable SqlDatabase database(String name) {
         return records.get(DatabaseRecord.recordOf(name))
                 .map(record -> open.get(DatabaseRecord.decode(record).id()))
                 .orElse(null);
     }
 
-    /** A client's conversation with that database, whichever member leads. */
+    /**
+     * Opens a client session on the database. The session forwards writes to the leader if this member is a follower.
+     */
     Session session(SqlDatabase database) throws SessionException {
         String id = Long.toHexString(database.id());
         return new MemberSession(
                 database.open(barrier(database), elected, timer),
                 () -> new RemoteSession(leaders.get(), id, false),
-                // Where it is closed, this member says so: whoever was sent on would try again for ever.
+                // Use the local session if the database is closed, so that it reports the error. A forwarded client
+                // would retry forever.
                 () -> leading.getAsBoolean() || database.isClosed(),
                 database::isClosed);
     }
 
     /**
-     * The same for clients of other members, for whom this one leads. Blocks.
+     * Returns the source of sessions that this member, as leader, runs for clients of other members. May block.
      *
-     * @param id as {@link #session} calls the database: its name may be another one's by now
+     * @param id the database's id in hex, as sent by {@link #session}; the name may have been reused for another
+     *     database
      */
     SessionSource ofThisMember(String id) throws SessionException {
         SqlDatabase known = open.get(Long.parseUnsignedLong(id, 16));
-        if (known == null) { // it was made just now
+        if (known == null) { // the database may have just been created
             try {
                 records.sync().get();
             } catch (InterruptedException e) {
@@ -313,30 +337,43 @@ public final class Databases {
         };
     }
 
-    /** What a file has to have that is made of a database. */
+    /** The consistency that an export requires. */
     public enum Export {
-        /** All that was acknowledged until then; refused where the others cannot be asked. */
+        /** The export contains all writes acknowledged before the call. It fails if no quorum is reachable. */
         WHOLE,
-        /** What this member has, which may lack the newest writes, or more where it lost some and nobody else has them. */
+        /**
+         * The export contains this member's local data. It may lack the newest writes, and also data that this member
+         * lost and that no other member has.
+         */
         STALE
     }
 
-    /** The same as {@link Export#WHOLE}. */
+    /**
+     * Exports a database to a standard SQLite file, with {@link Export#WHOLE} consistency. Blocks.
+     *
+     * @see #export(String, Path, Export)
+     */
     public void export(String name, Path file) throws IOException {
         export(name, file, Export.WHOLE);
     }
 
     /**
-     * Writes an ordinary file of SQLite's with what a database has, while others work with it. Blocks.
+     * Exports a database to a standard SQLite file while the database stays in use. Blocks.
      *
-     * @param file does not exist, in a directory that does
-     * @throws DatastoreException if there is no database of that name, or it has not what the file is to have
+     * @param file the file to create; it must not exist, and its directory must
+     * @param what the required consistency
+     * @throws DatastoreException if the database does not exist or the required consistency cannot be met
      */
     public void export(String name, Path file, Export what) throws IOException {
         files.write(exported(name, what), file);
     }
 
-    /** The same to be sent on: its file has no name, and is gone when the channel is closed. Few are open at once. */
+    /**
+     * Exports a database to a temporary SQLite file and opens that file for streaming. The file is unlinked, so closing
+     * the channel frees its space. Only a few such channels can be open at once. Blocks.
+     *
+     * @throws DatastoreException if the database does not exist or the required consistency cannot be met
+     */
     public FileChannel openFile(String name, Export what) throws IOException {
         return files.open(exported(name, what));
     }
@@ -358,7 +395,7 @@ public final class Databases {
         return database;
     }
 
-    /** Another database may have the name by now. */
+    /** Waits until the local database names are current, because the name may now belong to a different database. */
     private void awaitNames() {
         try {
             records.sync().get();
@@ -387,7 +424,10 @@ public final class Databases {
                 Kind.NO_LEADER, "this member cannot tell whether it has the newest writes: " + reason);
     }
 
-    /** What this member has of a database that lacks something is given out where nobody else has more. */
+    /**
+     * Allows the export of an incomplete replica only if no other member can have more data and the replica is not
+     * empty.
+     */
     private void requireLast(SqlDatabase database) {
         if (replaceable.getAsBoolean()) {
             throw new DatastoreException(
@@ -404,7 +444,9 @@ public final class Databases {
         }
     }
 
-    /** Keeps a read waiting until this member has all that was acknowledged before. */
+    /**
+     * Returns a barrier that blocks a read until this member's replica has applied all previously acknowledged writes.
+     */
     ReadBarrier barrier(SqlDatabase database) {
         return () -> database.awaitApplied(passedIndex());
     }

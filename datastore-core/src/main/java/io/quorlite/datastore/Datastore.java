@@ -44,11 +44,11 @@ import java.util.function.Supplier;
  * }
  * }</pre>
  *
- * <p>Thread-safe. No method blocks but {@link #open}, {@link #close} and those that say so. Futures fail with a
- * {@link DatastoreException}; they complete on threads of the store, where a caller's dependent stage must not block.
+ * <p>Thread-safe. Only {@link #open}, {@link #close} and methods documented as blocking block. Futures fail with a
+ * {@link DatastoreException}. They complete on the store's threads, so dependent stages must not block.
  */
 public final class Datastore implements AutoCloseable {
-    /** A member that runs answers within a fraction of it. */
+    /** The timeout for the members' responses in {@link #finalizeUpgrade}. A running member needs a fraction of it. */
     private static final Duration ANSWER_MAX = Duration.ofSeconds(5);
 
     private final MemberNode node;
@@ -62,13 +62,15 @@ public final class Datastore implements AutoCloseable {
     }
 
     /**
-     * Opens the member in its directory, which is made where it is missing; starts replication. Returns before a leader
-     * is known: what is asked before waits for one, as far as its time reaches. Where the database is damaged, and other
-     * members have the same data, it returns when this one has been given theirs.
+     * Opens the member in its data directory, creating the directory if necessary, and starts replication.
      *
-     * @throws IOException if the directory is in use or belongs to another member or cluster, or if
-     *     what is in it cannot be read or is damaged
-     * @throws IllegalArgumentException if the configuration contradicts itself
+     * <p>Returns before a leader is known; requests made until then wait for a leader, up to the request timeout. If
+     * the local database is corrupt and other members have the data, this method returns after it has installed their
+     * snapshot.
+     *
+     * @throws IOException if the directory is in use, belongs to another member or cluster, or its contents are
+     *     unreadable or corrupt
+     * @throws IllegalArgumentException if the configuration is inconsistent
      */
     public static Datastore open(DatastoreConfig config) throws IOException {
         Datastore opened = open(config, RaftLog::create);
@@ -77,11 +79,12 @@ public final class Datastore implements AutoCloseable {
     }
 
     /**
-     * Makes the directory of {@code config} from a backup: of the only member of a new cluster, which is then opened with
-     * the same configuration, and which others join. See {@link BackupFile#restore}. Blocks.
+     * Restores a backup into the data directory of {@code config}, as a new single-node cluster. Afterwards,
+     * {@link #open} it with the same configuration and let other members join. See {@link BackupFile#restore}. Blocks.
      *
-     * @param backup a backup, or a snapshot of etcd; stays as it is
-     * @throws IOException if it is damaged, or there is data in the directory
+     * @param backup a Quorlite backup or an etcd snapshot; not modified
+     * @return the backup's metadata
+     * @throws IOException if the backup is corrupt, or the directory already contains data
      * @throws IllegalArgumentException if {@code config} has peers or an invitation
      */
     public static Backup restore(Path backup, DatastoreConfig config) throws IOException {
@@ -89,9 +92,10 @@ public final class Datastore implements AutoCloseable {
     }
 
     /**
-     * The same where it is known how far the cluster came that this one takes the place of.
+     * Restores a backup like {@link #restore(Path, DatastoreConfig)}, and ensures that the new cluster's revisions are
+     * higher than those of the cluster it replaces.
      *
-     * @param seen its newest revision: the new revisions begin above it
+     * @param seen the highest known revision of the replaced cluster
      */
     public static Backup restore(Path backup, DatastoreConfig config, long seen) throws IOException {
         return restore(backup, config, seen, 0);
@@ -108,80 +112,85 @@ public final class Datastore implements AutoCloseable {
                 .backup();
     }
 
-    /** On another log, for tests. */
+    /** Opens a member with a custom replication implementation, for tests. */
     static Datastore open(DatastoreConfig config, ReplicationFactory replication) throws IOException {
         return open(config, replication, Surroundings.REAL);
     }
 
-    /** In other surroundings, for simulations. */
+    /** Opens a member with a custom environment (clock, threads, storage), for simulations. */
     static Datastore open(DatastoreConfig config, ReplicationFactory replication, Surroundings surroundings)
             throws IOException {
         return new Datastore(MemberNode.open(config, replication, surroundings));
     }
 
-    /** For tests. */
+    /** Returns the member's components, for tests. */
     MemberNode node() {
         return node;
     }
 
     /**
-     * The store's data as somebody else has it: for those who serve others, and know who these are. Everything that is
-     * asked of the store itself is asked in the name of {@link Caller#HOST}.
+     * Returns a client that makes requests with the permissions of {@code caller}, for servers that authenticate their
+     * own clients. Requests made directly on this class run as {@link Caller#HOST}.
      */
     public StoreClient client(Caller caller) {
         return new StoreClient(node, caller);
     }
 
-    /** For those who serve others, too: how to find out who these are. */
+    /** Returns the API with which a server authenticates its clients. */
     public Logins logins() {
         return node.logins();
     }
 
-    /** A put; etcd's rules for its options. */
+    /** Writes a key, with the semantics and options of etcd's Put. */
     public CompletableFuture<OpResult.Put> put(Op.Put put) {
         return own.put(put);
     }
 
-    /** A deletion of a range of keys. */
+    /** Deletes a range of keys. */
     public CompletableFuture<OpResult.DeleteRange> delete(Op.DeleteRange delete) {
         return own.delete(delete);
     }
 
-    /** A transaction; one that cannot write is a read at {@code level} and takes no place in the log. */
+    /**
+     * Executes a transaction. A read-only transaction runs as a read at {@code level} and is not written to the Raft
+     * log.
+     */
     public CompletableFuture<TxnResult> txn(Txn txn, ReadLevel level) {
         return own.txn(txn, level);
     }
 
-    /** Reads a range of keys; what it returns is of one revision. */
+    /** Reads a range of keys, all at a single revision. */
     public CompletableFuture<RangeResult> range(Op.Range range, ReadLevel level) {
         return own.range(range, level);
     }
 
     /**
-     * The same for a caller that makes something of its own of the rows.
+     * Reads a range of keys at a single revision and streams the rows into a sink, which builds the result.
      *
-     * @param sinks makes what takes the rows; asked again where a read has to begin anew
+     * @param sinks creates the sink; called again if the read has to restart
      */
     public <T> CompletableFuture<T> range(Op.Range range, ReadLevel level, Supplier<RangeSink<T>> sinks) {
         return own.range(range, level, sinks);
     }
 
     /**
-     * Compacts the history up to {@code revision}. Completes with the store's revision when the compaction holds
-     * logically; with {@code physical}, when the rows are gone from this member.
+     * Compacts the history up to {@code revision}. Completes with the current revision after the compaction is applied
+     * or, if {@code physical} is true, after this member has also deleted the obsolete rows.
      */
     public CompletableFuture<Long> compact(long revision, boolean physical) {
         return own.compact(revision, physical);
     }
 
-    /** Opens a stream of watches whose messages go to {@code sink}. */
+    /** Opens a watch stream that delivers its messages to {@code sink}. */
     public WatchStream watch(WatchSink sink) {
         return own.watch(sink);
     }
 
     /**
-     * From now on tells silent watches that want it of progress once in {@code interval}; until the next
-     * start, which takes the configured one again.
+     * Sets how often idle watches that requested progress notifications receive one. The value is not persisted: a
+     * restart restores the configured interval.
+     *
+     * @throws IllegalArgumentException if {@code interval} is less than 1 ms
      */
     public void watchProgressInterval(Duration interval) {
         if (interval.toMillis() <= 0) {
@@ -190,95 +199,100 @@ public final class Datastore implements AutoCloseable {
         node.progress().every(interval);
     }
 
-    /** Grants a lease; {@code id} 0 has one chosen. The TTL granted may be longer than the one asked for. */
+    /** Grants a lease. If {@code id} is 0, an id is generated. The granted TTL may be longer than the requested one. */
     public CompletableFuture<LeaseStatus> grantLease(long id, long ttlSeconds) {
         return own.grantLease(id, ttlSeconds);
     }
 
-    /** Ends a lease; its keys go in one revision. Completes with the store's revision. */
+    /** Revokes a lease and deletes its attached keys in one revision. Completes with the current revision. */
     public CompletableFuture<Long> revokeLease(long id) {
         return own.revokeLease(id);
     }
 
-    /** Renews a lease. Completes with its TTL in seconds, or 0 where there is no such lease. */
+    /** Renews a lease. Completes with its TTL in seconds, or 0 if the lease does not exist. */
     public CompletableFuture<Long> keepLeaseAlive(long id) {
         return own.keepLeaseAlive(id);
     }
 
-    /** How much time a lease has left, and where {@code keys} says so the keys on it. Asks the leader. */
+    /** Returns a lease's remaining TTL, as reported by the leader, and its attached keys if {@code keys} is true. */
     public CompletableFuture<LeaseStatus> leaseTimeToLive(long id, boolean keys) {
         return own.leaseTimeToLive(id, keys);
     }
 
-    /** All leases, by id. */
+    /** Returns the ids of all leases, sorted. */
     public CompletableFuture<List<Long>> leases() {
         return own.leases();
     }
 
-    /** The cluster's own records, which no client sees. */
+    /**
+     * Returns the system records: replicated cluster metadata, stored outside the key space and invisible to clients.
+     */
     public SystemRecords system() {
         return node.records();
     }
 
-    /** The cluster's SQL databases, beside the keys: {@code databases().dataSource("app")} is an ordinary {@code DataSource}. */
+    /**
+     * Returns the cluster's SQL databases. {@code databases().dataSource("app")} is a standard JDBC {@code DataSource}.
+     */
     public Databases databases() {
         return node.sql().databases();
     }
 
-    /** Which version's commands all members understand. */
+    /** Returns the cluster version: the release whose commands all members support. */
     public ClusterVersion version() {
         return node.version();
     }
 
     /**
-     * Has the cluster use what came with this version, once all members run it; they cannot go back then. To be called
-     * after an upgrade: a cluster that began with this version does so from the start. Fails as {@link
-     * DatastoreException.Kind#MEMBERSHIP}, and nothing has changed, where a member does not say that it runs it.
+     * Finalizes an upgrade: raises the cluster version to this release, which enables its new features. Members cannot
+     * be downgraded afterwards. Call it after all members run this release; a cluster that was created with this
+     * release does not need it.
+     *
+     * <p>Fails with {@link DatastoreException.Kind#MEMBERSHIP}, and changes nothing, if any member does not confirm
+     * that it runs this release.
      */
     public CompletableFuture<Void> finalizeUpgrade() {
         return Refusals.translated(node.versionKeeper().raise(ANSWER_MAX));
     }
 
-    /** The newest main revision applied here. */
+    /** Returns the latest revision applied on this member. */
     public long revision() {
         return node.state().revision();
     }
 
-    /**
-     * Whether a linearizable read succeeds; the future fails with the reason
-     * if not. Completes with the revision it saw.
-     */
+    /** Performs a linearizable read as a health check. Completes with the revision read, or fails with the reason. */
     public CompletableFuture<Long> checkLinearizable() {
         return node.reads().check();
     }
 
     /**
-     * The hash of the history up to {@code revision}, 0 for the newest applied here. Asks nobody: members that are to
-     * be compared must have reached the revision and be compacted to the same one.
+     * Computes the hash of this member's key history up to {@code revision}, or up to the latest applied revision if it
+     * is 0. This is a local operation. Hashes are comparable only between members that have reached the revision and
+     * have the same compact revision.
      */
     public CompletableFuture<HashResult> hash(long revision) {
         return node.reads().hash(revision);
     }
 
-    /** How this member stands, as it knows itself. */
+    /** Returns this member's status, from local state only. */
     public DatastoreStatus status() {
         return node.status();
     }
 
     /**
-     * Its place in its group, as of a tenth of a second ago or less: for who asks with every call. {@link #status} takes
-     * the lock of the log.
+     * Returns this member's Raft status (role, term, leader), cached for at most 100 ms. Use it on per-request paths:
+     * unlike {@link #status}, it does not take the Raft log's lock.
      */
     public ReplicationStatus recentReplication() {
         return node.log().status();
     }
 
-    /** What this member has counted since it was opened, for metrics. */
+    /** Returns this member's metrics. Counters start at zero when the member is opened. */
     public DatastoreCounts counts() {
         return new DatastoreCounts(node);
     }
 
-    /** How much room this member has on its disk, as of a moment ago. */
+    /** Returns this member's disk space status, as of the latest periodic check. */
     public DiskStatus disk() {
         return node.health().disk().status();
     }
@@ -288,55 +302,61 @@ public final class Datastore implements AutoCloseable {
         return node.health().index().status();
     }
 
-    /** What operators must know of the cluster, and what they say themselves. */
+    /** Returns the API for listing, raising and disarming the cluster's alarms. */
     public Alarms alarms() {
         return node.health().alarms();
     }
 
-    /** How large this member's data may grow before it refuses writes. */
+    /**
+     * Returns the size limit of this member's key-value database, in bytes. At the limit, writes that add data are
+     * rejected.
+     */
     public long quotaBytes() {
         return node.health().quota().bytes();
     }
 
-    /** Changes it from the next write on; until the next start, which takes the configured one again. */
+    /**
+     * Sets the size limit of this member's key-value database, in bytes, effective from the next write. The value is
+     * not persisted: a restart restores the configured quota.
+     */
     public void quotaBytes(long bytes) {
         node.health().quota().set(bytes);
     }
 
-    /** The members of the committed configuration as this member knows it. */
+    /** Returns the committed Raft membership as known to this member. */
     public List<Member> members() {
         return node.replication().members();
     }
 
-    /** Adds, promotes, demotes and removes members. */
+    /** Returns the API for adding, promoting, demoting and removing members. Changes work only on the leader. */
     public ClusterMembers membership() {
         return node.group().membership();
     }
 
-    /** The same changes for those who ask any member, and not the leader. */
+    /** Returns the API for membership changes that works on any member, by forwarding to the leader. */
     public MemberOrders memberOrders() {
         return node.group().orders();
     }
 
     /**
-     * The members as the plan of roles sees them, by id: whom this leader heard lately, who has caught up, who wants
-     * what. Empty where this member does not lead.
+     * Returns the role planner's view of each member, sorted by id: whether it is reachable, whether it has caught up,
+     * and its requested role. Empty if this member is not the leader.
      */
     public List<RoleMember> roles() {
         return node.group().roleView().members();
     }
 
     /**
-     * What roles there are to be: as last set, or else as configured. Empty
-     * where members keep the roles they are given.
+     * Returns the target numbers of voters and standbys: the value last set for the cluster, or else the configured
+     * one. Empty if automatic role management is off.
      */
     public Optional<RoleTargets> roleTargets() {
         return node.group().roleKeeper().targets();
     }
 
     /**
-     * Sets, for all members, what roles there are to be; members that were
-     * opened without targets still leave roles alone.
+     * Sets the target numbers of voters and standbys for the whole cluster. Members that were opened without role
+     * targets still do not manage roles.
      */
     public CompletableFuture<Void> roleTargets(RoleTargets targets) {
         return system().commit(SystemTxn.put(RoleTargets.RECORD_NAME, targets.encode()))
@@ -344,71 +364,85 @@ public final class Datastore implements AutoCloseable {
     }
 
     /**
-     * Prepares for {@link #close}: hands leadership over, then has the vote given to a standby or spare if there is
-     * one. Completes, never with a failure, when that is done, or nobody is there to take it, or {@code longest} is
-     * over; this member serves all the time. The vote comes back, if it is to, after the next start.
+     * Prepares for {@link #close}: transfers leadership, then has a standby or spare, if there is one, replace this
+     * member as a voter. The member keeps serving throughout. After a restart it is promoted again if the role plan
+     * calls for it.
+     *
+     * <p>The future never fails. It completes when the handover is done, no member can take over, or {@code longest}
+     * has elapsed.
      */
     public CompletableFuture<Void> handOver(Duration longest) {
         return node.group().handover().begin(longest);
     }
 
     /**
-     * Makes a backup of this member's data while it goes on: a SQLite database with all keys, their history and leases,
-     * users and roles, and no other record of the cluster. Blocks, in proportion to the size of the data. One at a time.
+     * Creates an online backup of this member's data. The backup contains all keys with their history and leases, users
+     * and roles, and the SQL databases, but no other cluster metadata. Blocks for a time proportional to the data size.
+     * Only one backup runs at a time.
      *
-     * @param file does not exist, in a directory that does; it is there when it is whole and on the disk
-     * @throws IOException if it cannot be written
-     * @throws DatastoreException if another is being made, or the store is closed
+     * @param file the file to create; it must not exist, and its directory must. The file appears only when it is
+     *     complete and synced to disk
+     * @return the backup's metadata
+     * @throws IOException if the file cannot be written
+     * @throws DatastoreException if another backup is in progress, or the store is closed
      */
     public Backup backup(Path file) throws IOException {
         return backup(file, Set.of());
     }
 
     /**
-     * The same without some SQL databases, such as one that this member has lost and nobody else has: no other backup can be made
-     * until that is dropped. The backup says what it lacks.
+     * Creates a backup like {@link #backup(Path)}, excluding some SQL databases. Use it if a database is lost on this
+     * member and no other member has it: a full backup fails until that database is dropped. The backup records which
+     * databases it omits.
      *
-     * @param without their names
-     * @throws DatastoreException also if there is none of such a name
+     * @param without the names of the databases to exclude
+     * @throws DatastoreException as for {@link #backup(Path)}, or if one of the named databases does not exist
      */
     public Backup backup(Path file, Set<String> without) throws IOException {
         return node.backups().calls().write(file, Set.copyOf(without));
     }
 
     /**
-     * Makes such a backup to be sent on: its file has no name, and is gone when the channel is closed. Blocks. Few are open
-     * at once, and one that takes far too long to be sent is closed.
+     * Creates a backup like {@link #backup(Path)} in a temporary file, and opens that file for streaming. The file is
+     * unlinked, so closing the channel frees its space. Blocks. Only a few such channels can be open at once, and the
+     * store closes a channel that is read far too slowly.
      *
-     * @throws DatastoreException if there are others already
+     * @throws DatastoreException if another backup is in progress, or too many channels are open
      */
     public FileChannel openBackup() throws IOException {
         return openBackup(Set.of());
     }
 
-    /** The same without some SQL databases, as {@link #backup(Path, Set)} has it. */
+    /**
+     * Opens a backup for streaming like {@link #openBackup()}, excluding the named SQL databases as
+     * {@link #backup(Path, Set)} does.
+     */
     public FileChannel openBackup(Set<String> without) throws IOException {
         return node.backups().calls().open(Set.copyOf(without));
     }
 
-    /** The same as a snapshot file of etcd, as {@code etcdctl snapshot save} leaves it. */
+    /** Opens a backup for streaming like {@link #openBackup()}, in the file format of {@code etcdctl snapshot save}. */
     public FileChannel openEtcdSnapshot() throws IOException {
         return node.backups().calls().openForEtcd();
     }
 
     /**
-     * Replaces all keys and leases by those of a backup, on all members while they run. It is sent through the log, and
-     * loaded by all as one change, for which they pause. Revisions then begin far above those of before, which all
-     * count as compacted: who watches is told so, as etcd tells it. Users and roles are the backup's if it has any; the
-     * cluster's other records stay. What was there before is in a backup beside each member's database,
-     * {@code before-REVISION.db}. Blocks, in proportion to the size of the data.
+     * Restores a running cluster from a backup, replacing all keys and leases on all members. Blocks for a time
+     * proportional to the data size.
      *
-     * @param backup stays as it is; a snapshot of etcd will do
+     * <p>The backup is replicated through the Raft log. All members then pause and load it atomically. New revisions
+     * start far above the old ones, which all count as compacted, so watchers get etcd's compaction error. Users and
+     * roles are replaced if the backup has any; other system records are preserved. Each member saves the replaced data
+     * as a backup named {@code before-REVISION.db} next to its database.
+     *
+     * @param backup a Quorlite backup or an etcd snapshot; not modified
      * @param force whether to use {@link RestoreOptions#FORCE}
-     * @param sentBytes is told as the backup is sent
-     * @return the revision that the cluster goes on from
-     * @throws IOException if the backup is damaged, or cannot be read
-     * @throws DatastoreException if a member cannot, or has no room, which is found out before anything is sent; or of
-     *     {@link DatastoreException.Kind#OUTCOME_UNKNOWN}
+     * @param sentBytes receives progress, in bytes sent
+     * @return the cluster's revision after the restore
+     * @throws IOException if the backup is corrupt or unreadable
+     * @throws DatastoreException if a member cannot load the backup or lacks disk space, which is checked before
+     *     anything is sent; or with kind {@link DatastoreException.Kind#OUTCOME_UNKNOWN} if the restore may have been
+     *     applied
      */
     public long restoreCluster(Path backup, boolean force, LongConsumer sentBytes) throws IOException {
         return restoreCluster(backup, force ? RestoreOptions.FORCE : RestoreOptions.NONE, sentBytes);
@@ -424,10 +458,10 @@ public final class Datastore implements AutoCloseable {
     }
 
     /**
-     * Says what {@link #restoreCluster} would do, and changes nothing. Blocks until all members have answered, or have not
-     * for some seconds.
+     * Returns what {@link #restoreCluster} would do, without changing anything (a dry run). Blocks until all members
+     * have responded, or for a few seconds at most.
      *
-     * @param backup see {@link io.quorlite.backup.BackupFile#facts}
+     * @param backup the backup's properties, from {@link io.quorlite.backup.BackupFile#facts}
      */
     public RestorePlan planRestore(BackupFacts backup) {
         return planRestore(backup, RestoreOptions.NONE);
@@ -442,52 +476,55 @@ public final class Datastore implements AutoCloseable {
         return node.backups().restores().plan(backup, options.bumpRevision());
     }
 
-    /** How far a backup is that the running cluster is to be restored from; empty if there is none on its way. */
+    /** Returns the upload progress of the current cluster restore, or empty if no restore is in progress. */
     public Optional<RestoreProgress> restoreProgress() {
         return Optional.ofNullable(node.state().staging())
                 .map(staging -> new RestoreProgress(staging.bytes(), staging.staged()));
     }
 
     /**
-     * Gives the file system back what this member's database takes and does not need: room that compactions left, and
-     * what is kept for writes to come. In small steps between writes; it may end after any of them. Where it is under way
-     * already, this waits for the same.
+     * Defragments this member's database: returns the space freed by compactions, and space preallocated for future
+     * writes, to the file system. Runs in small steps between writes and can stop after any step. If a defragmentation
+     * is already running, the future completes with its result.
      *
-     * @param longest after how long to be content with what has been given back
+     * @param longest the time after which to stop, even if more space could be reclaimed
      */
     public CompletableFuture<DefragmentResult> defragment(Duration longest) {
         return node.defragmentation().start(longest);
     }
 
-    /** Saves a snapshot record and cuts the Raft log. */
+    /** Saves a snapshot record and compacts the Raft log. */
     public CompletableFuture<Void> compactLog() {
         return node.log().compact();
     }
 
     /**
-     * Hands leadership to {@code memberId}, or for 0 to the voter that answers and has come furthest; this member
-     * must lead. One that does not answer is refused.
+     * Transfers leadership to {@code memberId} or, if it is 0, to the most up-to-date reachable voter. Fails if this
+     * member is not the leader or the target is unreachable.
      */
     public CompletableFuture<Void> transferLeadership(long memberId) {
         return Refusals.translated(node.replication().transferLeadership(memberId));
     }
 
     /**
-     * Completes with null at an orderly close, or exceptionally with what stopped the node: with a {@link
-     * io.quorlite.replication.RemovedFromClusterException} where it was removed from its cluster.
+     * Returns a future that completes when the member terminates: with null after a clean close, or exceptionally with
+     * the error that stopped it. That error is a {@link io.quorlite.replication.RemovedFromClusterException} if the
+     * member was removed from its cluster.
      */
     public CompletableFuture<Void> terminated() {
         return node.terminated();
     }
 
     /**
-     * Hands leadership over, ends what is under way, closes the files; then the directory is free. Takes seconds,
-     * where the disk does not hang, also on a thread that is interrupted, which it still is afterwards.
-     * Idempotent. Called by what hangs on the future of a write, or on {@link #terminated}, it may only begin: the
-     * thread that tells of them is one that has to end.
+     * Closes the member: transfers leadership, ends pending requests, closes the files and unlocks the directory. Takes
+     * seconds unless the disk hangs. Idempotent. An interrupt does not abort it, and the thread's interrupt status is
+     * preserved.
      *
-     * @throws DatastoreException if the disk has not come to an end after a minute:
-     *     the directory stays locked until it has
+     * <p>If called from a callback of a write's future or of {@link #terminated}, this method may return before closing
+     * has finished, because closing has to wait for the callback's thread.
+     *
+     * @throws DatastoreException if disk I/O has not finished after one minute; the directory stays locked until it
+     *     does
      */
     @Override
     public void close() {

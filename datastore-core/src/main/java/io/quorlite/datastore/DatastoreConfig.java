@@ -13,35 +13,39 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings of a member. Every limit has a name and a default; see {@link Builder}.
+ * A member's configuration. Create it with a {@link Builder}, whose methods document the defaults. Immutable.
  *
- * @param clusterToken tells clusters apart that are bootstrapped with the same names and addresses
- * @param clientUrls what this member tells clients to connect to, spread to all members
- * @param peers the initial members, this one included, the same at all of them; an id of 0 stands for the one derived
- *     from token, name and address. Empty: as stored in the directory, or at a first start a group of one
- * @param peerListen where this member listens for the others; with port 0 at its own address among {@code peers}. A
- *     group of one has no network and listens nowhere
- * @param electionTimeout how long an election may take. A leader whose process ended is followed by
- *     another within it; one that is silent while its connections stand, as on a busy machine or where its
- *     host vanished, after four to eight of them
- * @param requestTimeout after what time a request is answered in any case
- * @param quotaBytes bytes in use from which on only what frees space is taken
- * @param requestBytesMax keys and values of one request
- * @param operationsMax compares, and operations of each branch, of one transaction
- * @param applyLagMax committed entries that may wait to be applied; beyond, writes are refused
- * @param readThreads threads, and connections, that read
- * @param logTailEntries applied entries that the log keeps for followers that lag a little
- * @param snapshotEntries after how many entries the log is compacted
- * @param watchProgressInterval how often a silent watch that wants it is told of progress. One may have heard nothing
- *     for twice as long, and whoever resumes it then must find what followed: so less than half of what a compaction
- *     leaves, which is five minutes for a Kubernetes API server
- * @param peerAdvertise where the others reach this member; given to a member without {@code peers}, it opens its peer
- *     port, so that others can join it. Null: as in the directory
- * @param invitation what a newcomer was told; without peers, at a first start only
- * @param peerSecurity mutual TLS between members, null for plain text
- * @param roleTargets how many voters and standbys there shall be, and that roles are given automatically;
- *     null: members keep the roles they are given
- * @param sqlQuotaBytes how long the files of all SQL databases may become together; 0: as long as the disk has room
+ * @param directory the data directory
+ * @param name the member's name, unique in the cluster
+ * @param clusterToken distinguishes clusters that are bootstrapped with the same names and addresses
+ * @param peers the initial members, including this one; must be identical on all of them. An id of 0 is derived from
+ *     the token, name and address. If empty, the members stored in the directory are used, or the first start creates a
+ *     single-node cluster
+ * @param peerListen the address on which to listen for other members; with port 0, this member's own address in
+ *     {@code peers}. A single-node cluster does not listen unless {@code peerAdvertise} is set
+ * @param clientUrls the client URLs that this member advertises; replicated to all members
+ * @param electionTimeout the Raft election timeout. If the leader's process exits, a new leader is elected within this
+ *     time. If the leader stops responding while its connections stay open, as on an overloaded or vanished host, it
+ *     takes four to eight times as long
+ * @param requestTimeout the time after which a request completes at the latest, with a result or an error
+ * @param quotaBytes the key-value database's size in use at which writes that add data are rejected
+ * @param requestBytesMax the limit on the total size of the keys and values in one request
+ * @param operationsMax the limit on the compares, and on the operations in each branch, of one transaction
+ * @param applyLagMax the limit on committed but unapplied entries; above it, writes are rejected
+ * @param readThreads the number of threads, each with a database connection, that serve reads
+ * @param logSegmentBytes the size of a Raft log segment file
+ * @param logTailEntries the number of applied entries that the Raft log retains for slightly lagging followers
+ * @param snapshotEntries the number of entries after which the Raft log is compacted
+ * @param watchProgressInterval how often an idle watch that requested progress notifications receives one. A watch may
+ *     go without a message for twice this time, and a client that resumes it then needs the history since. So keep it
+ *     below half of the history that compaction retains, which is five minutes for a Kubernetes API server
+ * @param peerAdvertise the address at which other members reach this one. Setting it on a member without {@code peers}
+ *     opens the peer port, so that others can join. If null, the address stored in the directory is used
+ * @param invitation the ids with which this member joins an existing cluster, or null. Used only on the first start,
+ *     and without {@code peers}
+ * @param peerSecurity mutual TLS between members, or null for plaintext
+ * @param roleTargets the target numbers of voters and standbys for automatic role management, or null to disable it
+ * @param sqlQuotaBytes the limit on the total size of all SQL database files, or 0 for no limit
  */
 public record DatastoreConfig(
         Path directory,
@@ -90,7 +94,7 @@ public record DatastoreConfig(
         }
     }
 
-    /** Without a quota for SQL databases. */
+    /** Creates a configuration with no quota for SQL databases. */
     public DatastoreConfig(
             Path directory,
             String name,
@@ -138,7 +142,10 @@ public record DatastoreConfig(
                 0);
     }
 
-    /** What a newcomer must know of the group that adds it: the group's id and its own in it. */
+    /**
+     * A joining member's identity: the id of the cluster that it joins and its member id in that cluster. Neither may
+     * be 0.
+     */
     public record Invitation(long clusterId, long memberId) {
         public Invitation {
             if (clusterId == 0 || memberId == 0) {
@@ -147,10 +154,13 @@ public record DatastoreConfig(
         }
     }
 
-    /** Mutual TLS between members, and the look at the certificate that follows it. */
+    /**
+     * The mutual TLS settings between members: this member's TLS identity, and the verifier of a peer's certificate
+     * after the handshake.
+     */
     public record PeerSecurity(TlsIdentity identity, CertificateCheck check) {}
 
-    /** Who this member is. */
+    /** Returns the settings that identify this member and its initial peers. */
     MemberSettings memberSettings() {
         MemberSettings.Invitation invited =
                 invitation == null ? null : new MemberSettings.Invitation(invitation.clusterId, invitation.memberId);
@@ -163,16 +173,17 @@ public record DatastoreConfig(
         }
     }
 
-    /** A single node of its own in {@code directory}. */
+    /** Returns the default configuration for a single-node cluster in {@code directory}. */
     public static DatastoreConfig inDirectory(Path directory) {
         return builder(directory).build();
     }
 
+    /** Returns a builder for a member whose data is stored in {@code directory}. */
     public static Builder builder(Path directory) {
         return new Builder(directory);
     }
 
-    /** Collects settings; what is not set has the default shown at the field. Not thread-safe. */
+    /** A builder of {@link DatastoreConfig}, which describes each setting in full. Not thread-safe. */
     public static final class Builder {
         private final Path directory;
         private String name = "default";
@@ -181,7 +192,7 @@ public record DatastoreConfig(
         private PeerAddress peerListen = new PeerAddress("127.0.0.1", 0);
         private List<String> clientUrls = List.of();
         private Duration electionTimeout = Duration.ofMillis(500);
-        private Duration requestTimeout = Duration.ofSeconds(7); // etcd's 5 s and twice its election timeout
+        private Duration requestTimeout = Duration.ofSeconds(7); // as in etcd: 5 s plus twice etcd's election timeout
         private long quotaBytes = 8L << 30;
         private int requestBytesMax = 1_572_864; // etcd's 1.5 MiB
         private int operationsMax = 128;
@@ -201,126 +212,149 @@ public record DatastoreConfig(
             this.directory = directory;
         }
 
+        /** Sets the member's name. Default: {@code "default"}. */
         public Builder name(String name) {
             this.name = name;
             return this;
         }
 
+        /** Sets the token that distinguishes this cluster. Default: {@code "quorlite-cluster"}. */
         public Builder clusterToken(String clusterToken) {
             this.clusterToken = clusterToken;
             return this;
         }
 
-        /** The initial members, this one among them by its name; ids of 0 are derived. */
+        /**
+         * Sets the initial members, which must include one with this member's name. An id of 0 is derived
+         * automatically.
+         */
         public Builder peers(List<Member> peers) {
             this.peers = List.copyOf(peers);
             return this;
         }
 
-        /** Adds an initial voter, whose id is derived. */
+        /** Adds an initial voter, whose id is derived automatically. */
         public Builder peer(String name, PeerAddress address) {
             this.peers = Stream.concat(peers.stream(), Stream.of(new Member(0, name, address, false)))
                     .toList();
             return this;
         }
 
+        /** Sets the address on which to listen for other members. Default: this member's address among the peers. */
         public Builder peerListen(PeerAddress peerListen) {
             this.peerListen = peerListen;
             return this;
         }
 
-        /** What all members tell clients to connect to for this one. */
+        /** Sets the client URLs that the cluster advertises for this member. Default: none. */
         public Builder clientUrls(List<String> clientUrls) {
             this.clientUrls = List.copyOf(clientUrls);
             return this;
         }
 
+        /** Sets the Raft election timeout. Default: 500 ms. */
         public Builder electionTimeout(Duration electionTimeout) {
             this.electionTimeout = electionTimeout;
             return this;
         }
 
+        /** Sets the request timeout. Default: 7 seconds. */
         public Builder requestTimeout(Duration requestTimeout) {
             this.requestTimeout = requestTimeout;
             return this;
         }
 
+        /** Sets the size limit of the key-value database, in bytes. Default: 8 GiB. */
         public Builder quotaBytes(long quotaBytes) {
             this.quotaBytes = quotaBytes;
             return this;
         }
 
-        /** How long the files of all SQL databases may become together; 0, as long as nothing is set, for no quota. */
+        /** Sets the limit on the total size of all SQL database files, in bytes. Default: 0, for no limit. */
         public Builder sqlQuotaBytes(long sqlQuotaBytes) {
             this.sqlQuotaBytes = sqlQuotaBytes;
             return this;
         }
 
+        /** Sets the size limit of the keys and values in one request, in bytes. Default: 1.5 MiB. */
         public Builder requestBytesMax(int requestBytesMax) {
             this.requestBytesMax = requestBytesMax;
             return this;
         }
 
+        /** Sets the limit on a transaction's compares, and on the operations in each branch. Default: 128. */
         public Builder operationsMax(int operationsMax) {
             this.operationsMax = operationsMax;
             return this;
         }
 
+        /** Sets the number of committed but unapplied entries above which writes are rejected. Default: 5,000. */
         public Builder applyLagMax(int applyLagMax) {
             this.applyLagMax = applyLagMax;
             return this;
         }
 
+        /** Sets the number of read threads. Default: the number of processors, and at least 2. */
         public Builder readThreads(int readThreads) {
             this.readThreads = readThreads;
             return this;
         }
 
+        /** Sets the size of a Raft log segment file, in bytes. Default: 64 MiB. */
         public Builder logSegmentBytes(long logSegmentBytes) {
             this.logSegmentBytes = logSegmentBytes;
             return this;
         }
 
-        /** How many applied entries the log keeps for followers that lag a little. */
+        /** Sets how many applied entries the Raft log retains for slightly lagging followers. Default: 5,000. */
         public Builder logTailEntries(long logTailEntries) {
             this.logTailEntries = logTailEntries;
             return this;
         }
 
-        /** After how many entries the log is compacted. */
+        /** Sets the number of entries after which the Raft log is compacted. Default: 10,000. */
         public Builder snapshotEntries(long snapshotEntries) {
             this.snapshotEntries = snapshotEntries;
             return this;
         }
 
+        /** Sets the interval between progress notifications for idle watches. Default: 1 minute. */
         public Builder watchProgressInterval(Duration watchProgressInterval) {
             this.watchProgressInterval = watchProgressInterval;
             return this;
         }
 
-        /** Opens the peer port also where this member is alone, and says where the others reach it. */
+        /**
+         * Sets the address at which other members reach this one, and opens the peer port even in a single-node
+         * cluster.
+         */
         public Builder peerAdvertise(PeerAddress peerAdvertise) {
             this.peerAdvertise = peerAdvertise;
             return this;
         }
 
-        /** Makes this member a newcomer that waits to be added to a running group. */
+        /** Makes this a joining member, which waits until an existing cluster adds it. */
         public Builder invitation(Invitation invitation) {
             this.invitation = invitation;
             return this;
         }
 
+        /** Enables mutual TLS between members. Default: plaintext. */
         public Builder peerSecurity(PeerSecurity peerSecurity) {
             this.peerSecurity = peerSecurity;
             return this;
         }
 
-        /** Has the leader give and repair roles. */
+        /**
+         * Enables automatic role management: the leader promotes and demotes members to meet these targets. Default:
+         * off.
+         */
         public Builder roleTargets(RoleTargets roleTargets) {
             this.roleTargets = roleTargets;
             return this;
         }
 
+        /** Returns the configuration. Throws {@link IllegalArgumentException} if a setting is out of range. */
         public DatastoreConfig build() {
             return new DatastoreConfig(
                     directory,

@@ -6,8 +6,7 @@ import io.quorlite.replication.ReplicationCounts;
 import io.quorlite.watch.WatchStats;
 
 /**
- * What a member has counted since it was opened, for those who watch over it: each method says how things stand when it
- * is called. Thread-safe; none blocks.
+ * A live view of a member's metrics. Counters start at zero when the member is opened. Thread-safe; no method blocks.
  */
 public final class DatastoreCounts {
     private final MemberNode node;
@@ -16,117 +15,134 @@ public final class DatastoreCounts {
         this.node = node;
     }
 
-    /** Keys that are alive; 0 while a copy of the database is put in place. */
+    /** Returns the number of live keys, or 0 while a snapshot is being installed. */
     public long keys() {
         return node.state().countAtOnce(KeyRange.all());
     }
 
-    /** Puts that were applied here, those in transactions and of other members' clients among them. */
+    /**
+     * Returns the number of puts applied on this member, including those in transactions and those sent to other
+     * members.
+     */
     public long puts() {
         return node.operations().puts();
     }
 
-    /** Deletions of a key or a range that were applied here, and of keys that ended with their lease. */
+    /**
+     * Returns the number of delete operations applied on this member, plus the number of keys deleted with their lease.
+     */
     public long deletes() {
         return node.operations().deletes();
     }
 
-    /** Ranges that were read here, those in transactions among them. */
+    /** Returns the number of range reads served by this member, including those in transactions. */
     public long ranges() {
         return node.operations().ranges();
     }
 
-    /** Transactions of more than one operation that were carried out here. */
+    /** Returns the number of transactions with more than one operation that this member executed. */
     public long txns() {
         return node.operations().txns();
     }
 
-    /** Leases that were granted. */
+    /** Returns the number of leases granted. */
     public long leasesGranted() {
         return node.replica().counts().leasesGranted();
     }
 
-    /** Leases that ended, by themselves or on request. */
+    /** Returns the number of leases that expired or were revoked. */
     public long leasesRevoked() {
         return node.replica().counts().leasesRevoked();
     }
 
-    /** Renewals that this member granted as the leader. */
+    /** Returns the number of lease renewals that this member handled as leader. */
     public long leasesRenewed() {
         return node.leaseKeeper().renewed();
     }
 
-    /** Leases that this member ended as the leader, as their time was over. */
+    /** Returns the number of expired leases that this member revoked as leader. */
     public long leasesExpired() {
         return node.leaseKeeper().expired();
     }
 
-    /** How often another leader, or one after a time without, became known here. */
+    /**
+     * Returns the number of leader changes that this member saw. Any leader after a leaderless period counts as a
+     * change.
+     */
     public long leaderChanges() {
         return node.replica().counts().leaderChanges();
     }
 
-    /** Commands of this member's callers that have no answer yet. */
+    /** Returns the number of proposals submitted through this member that have not completed yet. */
     public long proposalsPending() {
         return node.log().proposer().pending();
     }
 
-    /** Commands of this member's callers that failed for want of a leader or in time, or whose outcome is unknown. */
+    /**
+     * Returns the number of proposals submitted through this member that found no leader, timed out or had an unknown
+     * outcome.
+     */
     public long proposalsFailed() {
         return node.log().proposer().failed();
     }
 
-    /** Batches of entries whose application took longer than 100 ms. */
+    /** Returns the number of entry batches that took longer than 100 ms to apply. */
     public long slowApplies() {
         return node.replica().counts().slow();
     }
 
-    /** Whether a copy of another member's database is being put in place. */
+    /** Returns whether this member is installing a snapshot from another member. */
     public boolean isInstalling() {
         return node.replica().counts().isInstalling();
     }
 
-    /** How long batches took to be committed to the database, which is synced apart from that. */
+    /**
+     * Returns the latency histogram of database commits of entry batches. It excludes the disk sync, which happens
+     * separately.
+     */
     public Durations commits() {
         return node.replica().counts().commits();
     }
 
-    /** How long it took each time to give back what the database did not need. */
+    /** Returns the histogram of defragmentation durations. */
     public Durations defragmentations() {
         return node.defragmentation().durations();
     }
 
-    /** Whether that is under way. */
+    /** Returns whether a defragmentation is in progress. */
     public boolean isDefragmenting() {
         return node.defragmentation().isUnderWay();
     }
 
-    /** Whether data of this member is known to be damaged, and not mended yet. */
+    /** Returns whether this member's data is known to be corrupt and has not been repaired yet. */
     public boolean isDamaged() {
         return node.integrity().isDamaged();
     }
 
-    /** How often its data was damaged, and replaced by the leader's. */
+    /** Returns how many times this member's corrupt key-value database was replaced by the leader's snapshot. */
     public long rebuilds() {
         return node.integrity().rebuilds();
     }
 
-    /** How often an SQL database here was damaged, lacked something or differed, and was replaced by another member's. */
+    /**
+     * Returns how many times a corrupt, incomplete or diverged SQL database on this member was replaced by another
+     * member's snapshot.
+     */
     public long sqlRebuilds() {
         return node.sql().rebuild().done();
     }
 
-    /** Room on the disk that is kept to be given back when it is full. */
+    /** Returns the size in bytes of the reserve file, which the member deletes to free space when the disk is full. */
     public long diskReserveBytes() {
         return node.health().disk().reservedBytes();
     }
 
-    /** The replicated log and the other members. */
+    /** Returns the metrics of the Raft log and of the connections to other members. */
     public ReplicationCounts replication() {
         return node.replication().counts();
     }
 
-    /** The watches. */
+    /** Returns the watch metrics. */
     public WatchStats watches() {
         return node.hub().stats();
     }

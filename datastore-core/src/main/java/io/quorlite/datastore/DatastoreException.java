@@ -1,53 +1,66 @@
 package io.quorlite.datastore;
 
 /**
- * Why an operation was refused, or that its outcome is unknown. A refused operation changed nothing and can be made
- * again; one whose kind {@link Kind#isOutcomeUnknown()} may have happened, or may happen yet.
+ * Reports that an operation failed or that its outcome is unknown. If {@link Kind#isOutcomeUnknown()} is true for its
+ * kind, the operation may have been applied or may still be applied. Otherwise the operation had no effect and is safe
+ * to retry.
  */
 public final class DatastoreException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    /** The kinds, each with one meaning. */
+    /** The reasons for which an operation can fail. */
     public enum Kind {
-        /** The revision is below the compacted one. */
+        /** The requested revision has been compacted. */
         COMPACTED,
-        /** The revision has not been reached. */
+        /** The requested revision is higher than the current revision. */
         FUTURE_REVISION,
+        /** The operation needs a key or an SQL database that does not exist. */
         KEY_NOT_FOUND,
+        /** The lease does not exist. */
         LEASE_NOT_FOUND,
+        /** A lease with the requested id already exists. */
         LEASE_EXISTS,
+        /** The requested TTL exceeds the maximum. */
         LEASE_TTL_TOO_LARGE,
+        /** The key is empty. */
         EMPTY_KEY,
+        /** The transaction modifies the same key more than once. */
         DUPLICATE_KEY,
+        /** The transaction has too many compares, operations or key changes. */
         TOO_MANY_OPERATIONS,
+        /** The request, or its result, exceeds a size limit. */
         REQUEST_TOO_LARGE,
+        /** The put has a value although it sets {@code ignoreValue}. */
         VALUE_PROVIDED,
+        /** The put has a lease although it sets {@code ignoreLease}. */
         LEASE_PROVIDED,
+        /** The range request's sort option is invalid. */
         INVALID_SORT,
-        /** The quota is used up: only what frees space is taken. */
+        /** A quota or the disk is full. Only operations that free space are accepted. */
         NO_SPACE,
-        /** Too much is under way; try again later. */
+        /** Too many operations are in progress. Retry later. */
         OVERLOADED,
-        /** No leader: nothing was proposed. */
+        /** There is no leader. Nothing was proposed. */
         NO_LEADER,
-        /** The leader changed and the operation is certain not to have happened. */
+        /** The leader changed, and the operation was definitely not applied. */
         LEADER_CHANGED,
-        /** No answer in time to a read. */
+        /** A read timed out. */
         TIMEOUT,
-        /** No answer in time to a write: it may have happened. */
+        /** A write did not complete in time or lost its result. It may have been applied, or may still be. */
         OUTCOME_UNKNOWN,
-        /** A learner does not serve this. */
+        /** This member is a learner and does not serve the operation. */
         LEARNER,
-        /** The group does not take this change of members as it stands. */
+        /** The cluster's current membership or version does not allow the operation. */
         MEMBERSHIP,
         /** The store is closed or was stopped by an error. */
         STOPPED,
         /**
-         * Data of this member failed its checksum, and it is out of service until rebuilt from its peers; or the alarm of that
-         * name is raised, and nothing is changed.
+         * Either this member's data failed a checksum, and the member is out of service until it has a peer's snapshot;
+         * or the {@code CORRUPT} alarm is raised, which blocks all changes.
          */
         CORRUPT;
 
+        /** Returns whether an operation that failed with this kind may nevertheless take effect. */
         public boolean isOutcomeUnknown() {
             return this == OUTCOME_UNKNOWN;
         }
@@ -68,7 +81,7 @@ public final class DatastoreException extends RuntimeException {
         this.resultTooLarge = resultTooLarge;
     }
 
-    /** This member's own trouble alone: others serve. */
+    /** Creates an error that affects only this member, so the client should retry on another member. */
     static DatastoreException askAnother(Kind kind, String message) {
         return new DatastoreException(kind, message, true, false);
     }
@@ -89,7 +102,9 @@ public final class DatastoreException extends RuntimeException {
         return kind;
     }
 
-    /** Whether only this member refuses, for a while, what another one takes. */
+    /**
+     * Returns whether the error is temporary and specific to this member, so that another member can serve the request.
+     */
     public boolean isServedElsewhere() {
         return elsewhere;
     }

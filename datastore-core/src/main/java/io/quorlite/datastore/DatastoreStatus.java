@@ -5,12 +5,13 @@ import io.quorlite.replication.ReplicationStatus;
 import java.util.List;
 
 /**
- * How a member stands.
+ * A member's status.
  *
- * @param revision the newest main revision applied here
- * @param databaseBytes the database's size, its free pages included
- * @param databaseBytesInUse the same without them
- * @param alarms what operators must know, empty if all is well
+ * @param replication the member's Raft status (role, term, leader)
+ * @param revision the latest revision applied on this member
+ * @param databaseBytes the key-value database's size, including free pages
+ * @param databaseBytesInUse the key-value database's size, excluding free pages
+ * @param alarms the active alarms as text; empty if there are none
  */
 public record DatastoreStatus(
         long clusterId,
@@ -21,7 +22,7 @@ public record DatastoreStatus(
         long databaseBytes,
         long databaseBytesInUse,
         List<String> alarms) {
-    /** As messages and logs show it. */
+    /** Returns a one-line summary for messages and logs. */
     @Override
     public String toString() {
         return "cluster " + MemberIdentity.hex(clusterId) + ": " + replication + ", applied " + appliedIndex

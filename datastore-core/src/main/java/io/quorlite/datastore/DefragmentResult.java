@@ -1,10 +1,10 @@
 package io.quorlite.datastore;
 
 /**
- * What a member gave back to the file system; see {@link Datastore#defragment}.
+ * The result of {@link Datastore#defragment}.
  *
- * @param bytesBefore how much the database's files took
- * @param bytesAfter how much they take now
- * @param complete false where the time was over before all was given back: another call goes on there
+ * @param bytesBefore the size of the database files before
+ * @param bytesAfter the size of the database files afterwards
+ * @param complete false if the time limit was reached first; another call continues the work
  */
 public record DefragmentResult(long bytesBefore, long bytesAfter, boolean complete) {}

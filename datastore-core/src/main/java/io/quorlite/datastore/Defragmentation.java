@@ -18,27 +18,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives the file system back what a member's database takes and does not need, a slice at a time between batches of entries.
- * One at a time: who asks meanwhile waits for the same. Thread-safe; slices run on the maintenance thread, which takes
- * turns with the apply thread as the writer.
+ * Returns the database's unused space to the file system, in small slices between apply batches. Only one run is active
+ * at a time; concurrent callers share its result. Thread-safe; slices run on the maintenance thread, which shares the
+ * write lock with the apply thread.
  */
 final class Defragmentation {
-    /** How many times as long as a slice the pause after it is, where writes come in. */
+    /** The pause after a slice under write load, as a multiple of the slice's duration. */
     private static final int PAUSE_SHARE = 9;
 
-    /** After how long to look again whether a compaction has come to its end. */
+    /** The polling interval while waiting for a compaction to finish. */
     private static final long COMPACTION_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    /** The same for a reader, which costs the writer up to 50 ms each time. */
+    /** The retry interval while a reader prevents WAL truncation. Each attempt blocks the writer for up to 50 ms. */
     private static final long READER_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /**
-     * While somebody reads for long, as a backup does, all that is moved is kept beside the database's file: no more than
-     * this, which writes alone do not come to.
+     * The WAL size at which defragmentation pauses. During a long read, such as a backup, all moved pages accumulate in
+     * the WAL. Ordinary writes alone stay below this size.
      */
     private static final long LOG_BYTES_MAX = 64L << 20;
 
-    /** etcd's bounds. */
+    /** The lowest bucket boundary of the duration histogram. The buckets match etcd's. */
     private static final long BOUND_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(100);
 
     private static final int BOUNDS = 13;
@@ -63,7 +63,11 @@ final class Defragmentation {
         this.fatal = fatal;
     }
 
-    /** @param longest after how long to be content with what has been given back */
+    /**
+     * Starts a defragmentation, or joins the one in progress.
+     *
+     * @param longest the time after which to stop, even if more space could be reclaimed
+     */
     CompletableFuture<DefragmentResult> start(Duration longest) {
         Round round;
         synchronized (this) {
@@ -87,7 +91,7 @@ final class Defragmentation {
         return underWay != null;
     }
 
-    /** How long each took. */
+    /** Returns the histogram of run durations. */
     Durations durations() {
         return durations;
     }
@@ -96,7 +100,7 @@ final class Defragmentation {
         underWay = null;
     }
 
-    /** All slices that belong to one call. */
+    /** One defragmentation run, consisting of many slices. */
     private final class Round {
         private final CompletableFuture<DefragmentResult> result = new CompletableFuture<>();
         private final long longestNanos;
@@ -148,9 +152,12 @@ final class Defragmentation {
             }
         }
 
-        /** Until then what was moved is in the log, and the file as long as before. */
+        /**
+         * Checkpoints and truncates the WAL, and returns whether that succeeded. Until then the database file does not
+         * shrink.
+         */
         private boolean cutLog() throws IOException {
-            state.persist(); // so that the writer has next to nothing to sync
+            state.persist(); // sync first, so that little is left to sync under the write lock
             boolean[] cut = new boolean[1];
             state.write((store, machine) -> cut[0] = store.giveLogBack());
             return cut[0];
@@ -181,7 +188,7 @@ final class Defragmentation {
         }
     }
 
-    /** One slice, and what it saw. */
+    /** One slice of a run. Records its duration, the current revision and whether the run is done or must wait. */
     private static final class Slice implements StoreState.Batch {
         private final boolean rows;
         private boolean done;
@@ -195,8 +202,8 @@ final class Defragmentation {
 
         @Override
         public void write(Store store, KvStateMachine machine) {
-            long start = System.nanoTime(); // not before: the wait for the apply thread is no work
-            waits = store.isCompactionPending(); // it has rows to delete that need not be moved first
+            long start = System.nanoTime(); // measured here to exclude the wait for the write lock
+            waits = store.isCompactionPending(); // do not move rows that compaction will delete
             done = !waits && store.packSlice(rows);
             nanos = System.nanoTime() - start;
             revision = store.position().revision();

@@ -24,27 +24,29 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has the members vote where one got something else in a round of an SQL database than its leader: by records of the cluster, so
- * that all see the same, whoever leads. There are none while all is well.
+ * Runs the vote that decides which replica diverged if a member's result hash for an SQL commit group differs from the
+ * leader's.
+ * The vote is held in system records, so all members see the same state across leader changes. The records exist only
+ * during a vote.
  *
  * <pre>
- * sql-differs/DATABASE/MEMBER         round, the leader's hash, the member's: a question
- * sql-result/DATABASE/MEMBER/VOTER    round, the voter's hash: an answer to it; 0 for one that has none
+ * sql-differs/DATABASE/MEMBER        vote request: commit group, the leader's hash, the member's hash
+ * sql-result/DATABASE/MEMBER/VOTER   vote: commit group, the voter's hash (0 if the voter has none)
  * </pre>
  *
- * <p>For the thread of the timer, but for {@link #verdict}.
+ * <p>Used only by the timer thread, except for {@link #verdict}.
  */
 final class DifferingResults {
     private static final String QUESTION = "sql-differs/";
     private static final String ANSWER = "sql-result/";
 
-    /** So many looks a question stays that is settled: a leader that is wrong has to see it. */
+    /** The number of polls for which a settled vote request is kept, so that a diverged leader has time to see it. */
     private static final int LOOKS_SETTLED = 30;
 
     private final Replication replication;
     private final SystemRecords records;
     private final SqlDatabases databases;
-    private final TreeMap<String, Integer> settled = new TreeMap<>(); // looks since then, by question
+    private final TreeMap<String, Integer> settled = new TreeMap<>(); // polls since settled, by vote request
 
     /** The last commit group in which this member's result lost the vote, by database id. */
     private final Map<Long, Long> lostVotes = new HashMap<>();
@@ -77,7 +79,7 @@ final class DifferingResults {
         return QUESTION + hex(database) + "/" + hex(asker);
     }
 
-    /** Asks, answers and forgets. Does not block. */
+    /** Publishes this member's vote requests, votes on those of others, and deletes settled ones. Does not block. */
     void look() {
         long self = replication.status().memberId();
         for (long id : databases.needingCopies()) {
@@ -107,7 +109,7 @@ final class DifferingResults {
 
     private void answer(Question question, long self) {
         if (replication.members().stream().noneMatch(member -> member.id() == question.asker())) {
-            delete(question); // it was removed
+            delete(question); // the requesting member was removed
             return;
         }
         SqlDatabase database = databases.get(question.database());
@@ -132,7 +134,10 @@ final class DifferingResults {
         }
     }
 
-    /** What this member got in the round; null where it has yet to come to it. */
+    /**
+     * Returns this member's result hash for the commit group: 0 if its replica is unusable, null if it has not applied
+     * the group yet.
+     */
     private static @Nullable Long result(SqlDatabase database, Question question) {
         ResultDifference difference = database.difference();
         if (difference != null && difference.sequence() == question.round()) {
@@ -163,10 +168,13 @@ final class DifferingResults {
     }
 
     private void write(List<Change> changes) {
-        var unused = records.commit(new SystemTxn(List.of(), changes)); // the next look sees whether it came
+        var unused = records.commit(new SystemTxn(List.of(), changes)); // the next poll retries if this fails
     }
 
-    /** What becomes of a database that differs from its leader's. Any thread. */
+    /**
+     * Returns the state of the vote on a local database whose result differs from the leader's. Callable from any
+     * thread.
+     */
     Verdict verdict(long id, ResultDifference difference) {
         long self = replication.status().memberId();
         Optional<Question> asked = records.get(nameOf(id, self))
@@ -183,7 +191,7 @@ final class DifferingResults {
         return ResultVote.of(difference.own(), difference.expected(), told.values(), voters.size());
     }
 
-    /** What voters got, by member; that of who asks, too. */
+    /** Returns the voters' result hashes by member id, including the requester's if it is a voter. */
     private TreeMap<Long, Long> told(Question question) {
         TreeMap<Long, Long> told = new TreeMap<>();
         for (long voter : voters()) {

@@ -6,12 +6,14 @@ import io.quorlite.watch.WatchHub;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The events of a batch of entries, on their way to the watchers. Belongs to the apply thread, for one batch. */
+/** Collects the watch events of one batch of entries. Used by the apply thread, for one batch only. */
 final class EventBatch {
     private final List<KeyEvent> events = new ArrayList<>();
     private final PreviousVersions previous;
 
-    /** @param previous finds versions before, also where a compaction of the same batch has passed them */
+    /**
+     * @param previous looks up a key's previous version, even if a compaction in the same batch covers it
+     */
     EventBatch(PreviousVersions previous) {
         this.previous = previous;
     }
@@ -20,7 +22,7 @@ final class EventBatch {
         events.addAll(added);
     }
 
-    /** Hands over one main revision after the other. */
+    /** Publishes the events to the hub, one main revision at a time. */
     void publish(WatchHub hub) {
         for (int from = 0, to; from < events.size(); from = to) {
             long main = events.get(from).kv().modRevision();

@@ -14,11 +14,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The data that backups took the place of. It is kept as it was at once, and then made into a backup itself, which can be
- * restored like any other. Where that is cut short, the next start goes on with it. Thread-safe.
+ * Preserves the data that a restore replaced. The restore keeps the old database file as it is; this class later
+ * converts the file to a regular backup. An interrupted conversion resumes after the next start. Thread-safe.
  */
 final class FormerData {
-    /** Whoever restores the wrong backup, and then another wrong one, still has what was there at first. */
+    /** The number of backups kept, so that the original data survives two mistaken restores in a row. */
     static final int KEPT_MAX = 3;
 
     private static final Logger log = LoggerFactory.getLogger(FormerData.class);
@@ -27,14 +27,16 @@ final class FormerData {
     private final BackupCalls backups;
     private final Executor executor;
 
-    /** @param executor for what takes long */
+    /**
+     * @param executor runs the slow conversions
+     */
     FormerData(Path database, BackupCalls backups, Executor executor) {
         this.database = database;
         this.backups = backups;
         this.executor = executor;
     }
 
-    /** Makes backups of what there is; nothing where there is nothing. */
+    /** Starts converting any replaced databases to backups, in the background. */
     void keepLater() {
         try {
             if (!FormerDatabases.of(database).isEmpty()) {
@@ -49,7 +51,7 @@ final class FormerData {
 
     private void keep() {
         try {
-            removeOldest(FormerDatabases.of(database)); // where no backup could be made of them, time and again
+            removeOldest(FormerDatabases.of(database)); // these pile up if conversions keep failing
             for (Path former : FormerDatabases.of(database)) {
                 keep(former);
             }

@@ -15,9 +15,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** The members of the group that the log replicates to. Thread-safe. */
+/** Implements {@link ClusterMembers} on the Raft group. Thread-safe. */
 final class GroupMembers implements ClusterMembers {
-    /** As long as a change of several steps may take, and one before it. */
+    /** The timeout of a membership change: long enough for a multi-step change plus one that is ahead of it. */
     static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final Replication replication;
@@ -25,7 +25,9 @@ final class GroupMembers implements ClusterMembers {
     private final RoleView view;
     private final FormerMembers former;
 
-    /** @param attempts with {@link #TIMEOUT} */
+    /**
+     * @param attempts the retrier, whose timeout must be {@link #TIMEOUT}
+     */
     GroupMembers(Replication replication, Attempts attempts, RoleView view, FormerMembers former) {
         this.replication = replication;
         this.attempts = attempts;
@@ -78,7 +80,7 @@ final class GroupMembers implements ClusterMembers {
         return change(new MemberChange.Remove(memberId)).thenCompose(removed -> former.clear());
     }
 
-    /** One that finds another under way, of the keeper of roles say, waits for its turn. */
+    /** Submits the change, and retries while another change (from the role keeper, for example) is in progress. */
     private CompletableFuture<Void> change(MemberChange change) {
         return attempts.call(() -> replication.changeMember(change), Set.of(Kind.OVERLOADED));
     }

@@ -15,9 +15,9 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * What a member does about who belongs to its group, and who votes.
+ * The components that manage cluster membership and voter roles.
  *
- * @param attempts at changes of members
+ * @param attempts retries membership changes
  */
 record GroupParts(
         Attempts attempts,
@@ -29,7 +29,9 @@ record GroupParts(
         ExpectedMembers expected,
         OrderedChanges changes,
         MemberOrders orders) {
-    /** @param terminated completes when the member has ended */
+    /**
+     * @param terminated supplies a future that completes when the member has terminated
+     */
     static GroupParts of(
             DatastoreConfig config,
             MemberIdentity identity,

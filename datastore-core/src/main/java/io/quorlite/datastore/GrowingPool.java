@@ -8,13 +8,14 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Starts another thread only where none is idle, and has tasks wait only where no other may be started. The JDK's pools with a queue
- * start one for each task until they have all, and go through them in turn: even for tasks that come one by one. Thread-safe.
+ * A thread pool that starts a new thread only if none is idle, and queues tasks only at the thread limit. By contrast,
+ * a JDK pool with a queue starts a thread per task until it has all its core threads and then rotates through them,
+ * even if tasks arrive one at a time. Thread-safe.
  */
 final class GrowingPool extends ThreadPoolExecutor {
     /**
-     * @param waitingMax about so many tasks may wait; more are refused
-     * @param idle after so long a thread ends, but for the last one: a task that waits always finds one
+     * @param waitingMax the approximate limit on queued tasks; further tasks are rejected
+     * @param idle the time after which an idle thread exits. The last thread stays, so that a queued task always runs
      */
     GrowingPool(int threadsMax, int waitingMax, Duration idle, ThreadFactory threads) {
         super(
@@ -33,14 +34,17 @@ final class GrowingPool extends ThreadPoolExecutor {
         }
         if (!pool.isShutdown()) {
             pool.getQueue().add(task);
-            if (!pool.isShutdown() || !pool.remove(task)) { // else the last thread may have ended meanwhile
+            if (!pool.isShutdown() || !pool.remove(task)) { // recheck: after a shutdown no thread may be left
                 return;
             }
         }
         throw new RejectedExecutionException("these threads have ended");
     }
 
-    /** Is full, to the pool, unless a thread waits for the task. */
+    /**
+     * A queue whose {@code offer} succeeds only if an idle thread takes the task immediately, so the pool otherwise
+     * starts a thread.
+     */
     private static final class ToIdleThreads extends LinkedTransferQueue<Runnable> {
         private static final long serialVersionUID = 1;
 

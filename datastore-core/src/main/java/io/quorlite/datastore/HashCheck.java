@@ -18,14 +18,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares the members' data: each tells the leader its hashes every now and then, and is answered whether it is wrong. Where
- * two differ and nobody can say who is, the leader raises the alarm CORRUPT, and nothing is changed any more until that is
- * settled. The rules are those of {@link io.quorlite.integrity}. Thread-safe; nothing blocks.
+ * Detects diverged replicas. Each follower periodically sends its hashes to the leader, which responds whether that
+ * follower has diverged. If members differ and no majority shows which one is wrong, the leader raises the CORRUPT
+ * alarm, which blocks all changes until the difference is resolved. {@link io.quorlite.integrity} has the rules.
+ * Thread-safe; no method blocks.
  */
 final class HashCheck {
     static final long TICK_MILLIS = 5_000;
 
-    /** A difference has to last for so many looks: a member may be in the midst of loading a backup. */
+    /**
+     * The number of consecutive checks for which a difference must persist, because a member may be in the middle of a
+     * restore.
+     */
     static final int LOOKS = 3;
 
     private static final Logger log = LoggerFactory.getLogger(HashCheck.class);
@@ -35,12 +39,12 @@ final class HashCheck {
     private final Alarms alarms;
     private final HashTrail trail;
     private final Runnable outvoted;
-    private final TreeMap<Long, Hashes> told = new TreeMap<>(); // by member, since this one leads; guarded by itself
-    private volatile int looks; // in a row that saw a difference; written by the timer
+    private final TreeMap<Long, Hashes> told = new TreeMap<>(); // by member, since becoming leader; guarded by itself
+    private volatile int looks; // consecutive checks that found a difference; written by the timer
 
     /**
-     * @param trail of what this member has applied
-     * @param outvoted runs when this member's data is known to be wrong, once for each database; must not block
+     * @param trail the hashes of the entries that this member applied
+     * @param outvoted runs once per database when this member is known to have diverged; must not block
      */
     HashCheck(Replication replication, ClusterVersion version, Alarms alarms, HashTrail trail, Runnable outvoted) {
         this.replication = replication;
@@ -50,7 +54,10 @@ final class HashCheck {
         this.outvoted = outvoted;
     }
 
-    /** Every {@link #TICK_MILLIS}. Members of version 0.1 do not know the question. */
+    /**
+     * Runs one check; call it every {@link #TICK_MILLIS}. Does nothing below cluster version 0.2, as 0.1 members lack
+     * this RPC.
+     */
     void tick() {
         if (!version.isAtLeast(0, 2)) {
             return;
@@ -61,9 +68,9 @@ final class HashCheck {
         }
         looks = 0;
         synchronized (told) {
-            told.clear(); // members may have other data when this one leads again
+            told.clear(); // the hashes may be stale by the time this member leads again
         }
-        long life = trail.life(); // before asking: the answer is about the data of now
+        long life = trail.life(); // read first: the response applies to the current database only
         var unused = ask().thenAccept(answer -> heed(answer, life));
     }
 
@@ -77,7 +84,7 @@ final class HashCheck {
         }
     }
 
-    /** Completes with what the leader says; fails where there is none. */
+    /** Sends this member's hashes to the leader and completes with its verdict. Fails if there is no leader. */
     CompletableFuture<HashQuestion.Answer> ask() {
         long self = replication.status().memberId();
         return replication
@@ -85,7 +92,7 @@ final class HashCheck {
                 .thenApply(HashQuestion.Answer::decode);
     }
 
-    /** As the leader. */
+    /** Handles a follower's hash report on the leader and returns the encoded response. */
     byte[] answer(HashQuestion question) {
         if (!replication.status().isLeader()) {
             return HashQuestion.notLeading();
@@ -97,8 +104,9 @@ final class HashCheck {
     }
 
     /**
-     * On this member's data, as far as it leads. A difference that was found stays one for who leads next; and wrong data, which
-     * is compared with nobody's any more, stays wrong.
+     * Returns the verdict on this member's data, based on the hashes it collected as leader. The verdict stays
+     * {@code DIFFERENT} while a difference found by any leader is unresolved, or if this member diverged and no longer
+     * reports hashes.
      */
     Verdict verdict() {
         return verdict(comparison());

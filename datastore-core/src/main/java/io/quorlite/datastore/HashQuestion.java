@@ -7,12 +7,13 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * What a member tells its leader of its data, to be compared, and the binary form; numbers are big-endian.
+ * The request in which a member sends its data hashes to the leader for comparison, and its wire format (big-endian).
  *
  * <pre>
- * question  version:1 = 3 | member id:8 | {@link Hashes}
- * answer    1 not leading, ask again
- *           2 | {@link Verdict} on the leader's data:1 | whether the asker is wrong:1 | ids of all who have the same as a whole:8 each
+ * request   version:1 = 3 | member id:8 | {@link Hashes}
+ * response  1   not the leader, retry
+ *           2 | {@link Verdict} on the leader's data:1 | requester diverged:1 | ids of members with identical data:8
+ * each
  * </pre>
  */
 record HashQuestion(long memberId, Hashes hashes) {
@@ -22,10 +23,10 @@ record HashQuestion(long memberId, Hashes hashes) {
     private static final byte JUDGED = 2;
 
     /**
-     * A leader's answer.
+     * The leader's response.
      *
-     * @param outvoted whether the asker's data is wrong for certain
-     * @param same who has the same as a whole, all voters among them; nobody where that is not known
+     * @param outvoted whether the requester has definitely diverged
+     * @param same the members whose entire data is identical, provided that they include all voters; otherwise empty
      */
     record Answer(Verdict leader, boolean outvoted, Set<Long> same) {
         static final Answer NONE = new Answer(Verdict.UNKNOWN, false, Set.of());
@@ -40,7 +41,7 @@ record HashQuestion(long memberId, Hashes hashes) {
             return answer.array();
         }
 
-        /** What a later version says otherwise is no verdict. */
+        /** Decodes a response. An unrecognized response, for example from a later version, decodes as no verdict. */
         static Answer decode(byte[] answer) {
             if (answer.length < LEAST_BYTES || answer[0] != JUDGED) {
                 return NONE;
@@ -70,7 +71,9 @@ record HashQuestion(long memberId, Hashes hashes) {
         return question.length >= HEAD_BYTES && question[0] == VERSION;
     }
 
-    /** @throws IllegalArgumentException if it makes no sense */
+    /**
+     * @throws IllegalArgumentException if the request is malformed
+     */
     static HashQuestion decode(byte[] question) {
         ByteBuffer source = ByteBuffer.wrap(question, 1, question.length - 1);
         return new HashQuestion(source.getLong(), Hashes.decode(source));

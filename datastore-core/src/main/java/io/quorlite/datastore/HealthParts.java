@@ -16,9 +16,9 @@ import java.util.concurrent.ScheduledExecutorService;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a member knows of its own state, and of the others': room, damage, alarms.
+ * The components that track the health of this member and the cluster: quotas, disk space, corruption and alarms.
  *
- * @param own what this member finds wrong with itself
+ * @param own the alarms that this member detects about itself
  */
 record HealthParts(
         Quota quota,
@@ -28,10 +28,10 @@ record HealthParts(
         DamagedRows damagedRows,
         OwnAlarms own,
         Alarms alarms) {
-    /** Behind the name of an alarm that does not end by itself. */
+    /** The suffix for the name of an alarm that does not clear automatically. */
     private static final String RAISED = " until disarmed";
 
-    /** Nobody knows what a statement adds before it has run. */
+    /** The bytes that an SQL statement is assumed to add, since its real growth is unknown until it has run. */
     private static final long SQL_GROWTH = 64 << 10;
 
     static HealthParts of(
@@ -62,7 +62,9 @@ record HealthParts(
         return new HealthParts(quota, index, disk, fullDisks, damagedRows, own, alarms);
     }
 
-    /** A full disk: logs are kept short, for there is no room to let them grow. */
+    /**
+     * Reacts to the disk becoming full, or no longer full. While it is full, the WAL and the Raft log are kept short.
+     */
     private static void spareDisk(boolean full, StoreState state, Replication replication, NodeFailure failure) {
         try {
             state.spareDisk(full);
@@ -73,15 +75,18 @@ record HealthParts(
             return;
         }
         if (full) {
-            var unusedCut = replication.compactLog(); // as far as nobody needs it; what it says makes no difference
+            var unusedCut = replication.compactLog(); // best effort; keeps entries that are still needed
             if (replication.status().isLeader()) {
-                // To one with room, maybe; with none left, a leader is in the way.
+                // Another member may have free space, and a leader without any blocks the cluster.
                 var unusedHandover = replication.transferLeadership(0);
             }
         }
     }
 
-    /** Why disks are too full for so much more, whatever the quota says; null if they are not. */
+    /**
+     * Returns the error for a write of {@code growth} bytes if disk space is too low, regardless of quotas; otherwise
+     * null.
+     */
     @Nullable DatastoreException roomRefusal(long growth) {
         if (growth > 0 && fullDisks.isMajority()) {
             return new DatastoreException(
@@ -91,7 +96,7 @@ record HealthParts(
         return noRoom == null ? null : new DatastoreException(Kind.NO_SPACE, noRoom);
     }
 
-    /** What SQL databases may take for what the log brings. */
+    /** Returns the view of free disk space that SQL databases use when they apply log entries. */
     LogRoom logRoom() {
         return new LogRoom() {
             @Override
@@ -106,7 +111,10 @@ record HealthParts(
         };
     }
 
-    /** Why SQL databases take no changes, whatever their quota says; null where they do. */
+    /**
+     * Returns the reason (an alarm or low disk space, not the quota) why SQL writes are rejected, or null if they are
+     * allowed.
+     */
     @Nullable WriteRefusal sqlRefusal() {
         if (alarms.isRaised(Alarm.Type.CORRUPT)) {
             return new WriteRefusal("the alarm CORRUPT is raised: nothing is changed until it is disarmed", true);
@@ -118,7 +126,7 @@ record HealthParts(
         return refusal == null ? null : new WriteRefusal(String.valueOf(refusal.getMessage()), false);
     }
 
-    /** All alarms, as a status shows them. */
+    /** Returns all active alarms as text for the member's status. */
     List<String> words() {
         List<String> words = own.words();
         for (Alarm.Type type : Alarm.Type.values()) {

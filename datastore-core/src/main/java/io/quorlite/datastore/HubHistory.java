@@ -12,12 +12,15 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The database's history as watchers read it. Thread-safe. */
+/** Gives the watch hub access to the database's key history. Thread-safe. */
 final class HubHistory implements WatchHistory {
     private final StoreState state;
     private final Consumer<Throwable> fatal;
 
-    /** @param fatal hears of what is no refusal: the database cannot be read, or what it says is damaged */
+    /**
+     * @param fatal receives unexpected errors, such as an unreadable or corrupt database, but not a
+     *     {@code DatastoreException}
+     */
     HubHistory(StoreState state, Consumer<Throwable> fatal) {
         this.state = state;
         this.fatal = fatal;
@@ -26,7 +29,7 @@ final class HubHistory implements WatchHistory {
     @Override
     public WatchBatch read(long fromMain, long toMain, Predicate<Bytes> wanted, int revisionsMax, long bytesMax) {
         if (toMain > state.revision()) {
-            // Watchers hear of a revision just before readers see it, and this is a reader.
+            // The hub is notified of a revision just before it becomes visible to readers, so wait for that.
             state.awaitVisible();
         }
         return guarded(() -> {
@@ -35,7 +38,8 @@ final class HubHistory implements WatchHistory {
                         state.use(store -> store.history(fromMain, toMain, wanted, false, revisionsMax, bytesMax));
                 return new WatchBatch(batch.events(), batch.nextRevision() - 1);
             } catch (MvccException compacted) {
-                // Whoever needs this revision is told so, by the compacted revision; others lose nothing.
+                // Watches that need this revision get a compaction error from the compact revision check; others miss
+                // nothing.
                 return new WatchBatch(List.of(), fromMain);
             }
         });

@@ -18,9 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Whether this member's data is what it should be, and what is done if not: {@link Scrub} finds what has rotted, {@link
- * Rebuild} mends that where there are others, and {@link DamagedRows} says what is lost where there are none. {@link
- * HashCheck} finds what differs from the others', and tells it; a member that is known to be wrong is mended, too. Thread-safe.
+ * Coordinates the detection and repair of corruption on this member. {@link Scrub} finds corrupt rows, and
+ * {@link HashCheck} finds divergence from other members. {@link Rebuild} repairs either from a peer's snapshot; in a
+ * single-node cluster, {@link DamagedRows} reports the lost rows instead. Thread-safe.
  */
 final class Integrity implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Integrity.class);
@@ -84,10 +84,13 @@ final class Integrity implements AutoCloseable {
         }
     }
 
-    /** First the mark: it belongs to this database, and not to the one that comes. */
+    /**
+     * Marks the diverged database and starts replacing it. The mark is written first, so that it cannot apply to the
+     * replacement.
+     */
     void replaceOutvoted() {
         if (state.outOfService() != null || !trail.isSilent()) {
-            return; // it is being replaced already, or has been
+            return; // already replaced, or being replaced
         }
         try {
             state.outvoted().set();
@@ -101,7 +104,7 @@ final class Integrity implements AutoCloseable {
         return check.ask();
     }
 
-    /** The hashes that this member's data has come through. */
+    /** Returns the recent history of this member's data hashes. */
     HashTrail trail() {
         return trail;
     }
@@ -114,24 +117,24 @@ final class Integrity implements AutoCloseable {
         return scrub;
     }
 
-    /** Whether damage is known that is not mended. */
+    /** Returns whether there is known corruption that has not been repaired. */
     boolean isDamaged() {
         return state.outOfService() != null || damagedRows.any();
     }
 
-    /** How often this member was given the others' data since it was opened. */
+    /** Returns how many times this member's database was rebuilt from a peer's snapshot since the member was opened. */
     long rebuilds() {
         return rebuild.done();
     }
 
-    /** The database is another one now. */
+    /** Resets the hash history and the recorded corruption after the database was replaced. */
     void replaced() {
         StorePosition position = state.position();
         trail.restart(position.appliedIndex(), position.stateHash());
         damagedRows.replaced();
     }
 
-    /** Has a database replaced that was found damaged when it was opened; see {@link Rebuild#await}. */
+    /** Blocks until the database has been replaced, if it was found corrupt at startup; see {@link Rebuild#await}. */
     void awaitSound() throws IOException {
         CorruptDatabaseException damage = state.damageAtStart();
         if (damage != null) {
@@ -139,7 +142,10 @@ final class Integrity implements AutoCloseable {
         }
     }
 
-    /** Whether what was thrown is a damaged database, which will be replaced: then the member goes on without it. */
+    /**
+     * Starts a rebuild if {@code thrown} reports corruption. Returns true if a rebuild handles the error, so the member
+     * need not stop.
+     */
     boolean isMended(RuntimeException thrown) {
         return thrown instanceof CorruptDatabaseException damage
                 ? rebuild.begin(damage)
@@ -167,13 +173,16 @@ final class Integrity implements AutoCloseable {
         }
     }
 
-    /** Learners have what this member gave them: they are nobody to copy from, and cannot serve in its place. */
+    /**
+     * Returns whether no other voter exists. Learners do not count: their data came from this member, and they cannot
+     * replace it.
+     */
     private boolean isOnlyVoter() {
         long self = replication.status().memberId();
         return replication.members().stream().noneMatch(member -> !member.learner() && member.id() != self);
     }
 
-    /** The member ends for {@code cause}. Does not block. */
+    /** Aborts any rebuild because the member is stopping with {@code cause}. Does not block. */
     void stop(Throwable cause) {
         rebuild.stop(cause);
     }

@@ -8,9 +8,15 @@ import io.quorlite.replication.ReplicationStatus;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** Takes a session's messages to whoever leads, where {@link LeaderSessions} has the session. Thread-safe. */
+/**
+ * The transport that sends an SQL session's messages to the current leader, where {@link LeaderSessions} hosts the
+ * session. Thread-safe.
+ */
 final class LeaderLine implements Carrier {
-    /** More than a transaction may have, and than a client port takes from a client elsewhere, who may be behind it. */
+    /**
+     * Larger than the transaction size limit, and than the largest message that the client port accepts from a remote
+     * client.
+     */
     private static final int MESSAGE_BYTES_MAX = 10 << 20;
 
     private final Replication replication;
@@ -18,8 +24,8 @@ final class LeaderLine implements Carrier {
     private final int timeoutMillis;
 
     /**
-     * @param memberId this one's
-     * @param timeout of requests, within which another leader is waited for
+     * @param memberId this member's id
+     * @param timeout the request timeout, which also limits the wait for a new leader
      */
     LeaderLine(Replication replication, long memberId, Duration timeout) {
         this.replication = replication;
@@ -61,7 +67,7 @@ final class LeaderLine implements Carrier {
         return isStopped() ? 0 : timeoutMillis;
     }
 
-    /** Less than what the log gives a question. */
+    /** Returns half the request timeout, so that the leader responds before the RPC times out. */
     @Override
     public int waitMillis() {
         return timeoutMillis / 2;

@@ -6,11 +6,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What members ask their leader about leases, and the binary form of question and answer. All numbers are big-endian.
+ * A lease request from a member to the leader, with the wire format of request and response (big-endian).
  *
  * <pre>
- * question  version:1 = 1 | kind:1 | lease id:8
- * answer    status:1 | renewal: ttl seconds:8
+ * request   version:1 = 1 | kind:1 | lease id:8
+ * response  status:1 | renewal:      ttl seconds:8
  *                    | time to live: granted:8 | remaining:8 | count:4 | count x (length:4 | key)
  * </pre>
  */
@@ -22,7 +22,7 @@ record LeaderQuestion(Kind kind, long leaseId) {
     enum Kind {
         RENEW,
         TIME_TO_LIVE,
-        /** Asked by members of earlier versions only; they may be refused where the keys are too many for an answer. */
+        /** Sent only by members of earlier versions. May fail if the keys do not fit in a response. */
         TIME_TO_LIVE_WITH_KEYS
     }
 
@@ -34,7 +34,9 @@ record LeaderQuestion(Kind kind, long leaseId) {
                 .array();
     }
 
-    /** @throws IllegalArgumentException if it is no question of this version */
+    /**
+     * @throws IllegalArgumentException if the request is malformed or from an unknown version
+     */
     static LeaderQuestion decode(byte[] question) {
         if (question.length != 10 || question[0] != VERSION || question[1] < 0 || question[1] >= Kind.values().length) {
             throw new IllegalArgumentException("not a question that this version knows");
@@ -43,7 +45,10 @@ record LeaderQuestion(Kind kind, long leaseId) {
                 Kind.values()[question[1]], ByteBuffer.wrap(question, 2, 8).getLong());
     }
 
-    /** The one asked does not lead, or not yet, or cannot prove it, or cannot tell at this moment: ask again. */
+    /**
+     * Returns the response that asks for a retry: this member is not the leader, cannot confirm it, or cannot respond
+     * right now.
+     */
     static byte[] notLeading() {
         return new byte[] {NOT_LEADING};
     }

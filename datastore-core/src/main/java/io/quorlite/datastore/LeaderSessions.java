@@ -11,20 +11,24 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * SQL sessions that a leader keeps for clients of the other members; see {@link MemberSession}. Has threads only while some work.
- * Thread-safe; nothing blocks but {@link #close}.
+ * Hosts, on the leader, the SQL sessions of clients connected to other members; see {@link MemberSession}. Uses threads
+ * only while sessions are active. Thread-safe; only {@link #close} blocks.
  */
 final class LeaderSessions implements AutoCloseable {
     static final long TICK_MILLIS = 1_000;
 
-    /** A member that was silent for so long has gone, and its clients with it: their transactions may keep others waiting. */
+    /**
+     * The time after which an unreachable member's sessions are closed, because their transactions may block others.
+     */
     private static final long GONE_MILLIS = TimeUnit.SECONDS.toMillis(10);
 
     private final Replication replication;
     private final SessionHost host;
     private final Map<Long, HostedClient> members = new ConcurrentHashMap<>();
 
-    /** @param databases of this member, by what {@link Databases#session} calls them */
+    /**
+     * @param databases looks up this member's databases by the id that {@link Databases#session} sends
+     */
     LeaderSessions(Replication replication, SessionHost.Databases databases) {
         this.replication = replication;
         this.host = new SessionHost(databases, HostLimits.ofThisProcess());
@@ -35,13 +39,16 @@ final class LeaderSessions implements AutoCloseable {
                 .answer(question.message());
     }
 
-    /** Ends what nobody comes back to. */
+    /**
+     * Closes abandoned sessions: idle ones, those of unreachable members, and all if this member is no longer the
+     * leader.
+     */
     void tick() {
         if (members.isEmpty()) {
             return;
         }
         host.look();
-        if (!replication.status().isLeader()) { // others are asked now
+        if (!replication.status().isLeader()) { // clients now use the new leader
             members.keySet().forEach(this::end);
             return;
         }

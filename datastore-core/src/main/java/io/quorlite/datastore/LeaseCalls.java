@@ -15,8 +15,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * What callers ask about leases, of the leader where only it knows. Whether they may depends on the keys that hang on them,
- * which this member knows: by a barrier, where the caller is not one who may everything. Thread-safe; does not block.
+ * Handles lease renewals and queries, forwarding those that need a lease's deadline to the leader. Authorization
+ * depends on the keys attached to the lease and is checked locally, after a read barrier unless the caller is root.
+ * Thread-safe; does not block.
  */
 final class LeaseCalls {
     private final Replication replication;
@@ -38,14 +39,14 @@ final class LeaseCalls {
         this.auth = auth;
     }
 
-    /** Completes with the lease's TTL in seconds, or 0 where there is no such lease. */
+    /** Renews a lease. Completes with its TTL in seconds, or 0 if the lease does not exist. */
     CompletableFuture<Long> renew(long leaseId, Caller caller) {
         return allowed(caller, rights -> RequestRights.requireLease(rights, leaseId, table.get()))
                 .thenCompose(allowed ->
                         ask(new LeaderQuestion(LeaderQuestion.Kind.RENEW, leaseId), LeaderQuestion::decodeTtl));
     }
 
-    /** Completes when {@code caller} turned out to have the rights that are needed. */
+    /** Completes if {@code caller} passes the permission check {@code need}, and fails otherwise. */
     private CompletableFuture<Void> allowed(Caller caller, Consumer<Rights> need) {
         return auth.get().rights(caller).isRoot()
                 ? CompletableFuture.completedFuture(null)
@@ -57,14 +58,16 @@ final class LeaseCalls {
     }
 
     /**
-     * The leader is asked for the time only: every member knows the keys, which may be more than an answer can carry.
+     * Returns a lease's status. Only the TTL comes from the leader; the keys are read locally, as they may not fit in a
+     * response.
      */
     CompletableFuture<LeaseStatus> timeToLive(long leaseId, boolean keys, Caller caller) {
         if (!keys) {
             return allowed(caller, Rights::requireUser).thenCompose(allowed -> timeToLive(leaseId));
         }
         return Refusals.translated(barriers.pass().thenCompose(passed -> {
-            List<Bytes> attached = table.get().keysOf(leaseId); // once: who is told of them is who may read them
+            // read once, to return exactly the keys that were authorized
+            List<Bytes> attached = table.get().keysOf(leaseId);
             RequestRights.requireKeys(rights(caller), attached);
             return timeToLive(leaseId)
                     .thenApply(status -> status.remainingSeconds() < 0
@@ -80,7 +83,7 @@ final class LeaseCalls {
                 answer -> LeaderQuestion.decodeStatus(leaseId, answer));
     }
 
-    /** All leases, by id. Every member knows them. */
+    /** Returns the sorted ids of all leases, read locally after a read barrier. */
     CompletableFuture<List<Long>> all(Caller caller) {
         return Refusals.translated(barriers.pass().thenApply(passed -> {
             LeaseTable leases = table.get();

@@ -18,15 +18,15 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Keeps the clocks of leases while this member leads: has expired ones revoked, has the remaining time
- * of long ones recorded, and answers what members ask. What it finds is proposed, never done; no
- * replica decides by a clock. After etcd's lessor.
+ * Tracks lease deadlines while this member is the leader, like etcd's lessor. It proposes the revocation of expired
+ * leases and checkpoints of long leases' remaining TTL, and handles members' lease requests. All changes go through the
+ * Raft log, so no replica's state depends on its clock.
  *
- * <p>Thread-safe. {@link #promote}, {@link #demote} and the {@code applied} methods come from the
- * apply thread, {@link #tick} from the timer.
+ * <p>Thread-safe. The apply thread calls {@link #promote}, {@link #demote}, {@link #granted} and {@link #revoked}; the
+ * timer calls {@link #tick}.
  */
 final class LeaseKeeper {
-    /** Half a second's share of etcd's 1,000 revocations a second. */
+    /** The revocation limit per 500 ms tick, which matches etcd's 1,000 per second. */
     static final int REVOKES_PER_TICK_MAX = 500;
 
     static final long TICK_MILLIS = 500;
@@ -40,15 +40,17 @@ final class LeaseKeeper {
     private final LongSupplier nanoClock;
     private final LeaseDeadlines deadlines = new LeaseDeadlines();
 
-    /** Of leases found expired by a renewal. */
+    /** The pending revocations of leases that a renewal found expired, by lease id. */
     private final Map<Long, CompletableFuture<Void>> ends = new ConcurrentHashMap<>();
 
     private final LongAdder renewed = new LongAdder();
     private final LongAdder expired = new LongAdder();
 
-    private volatile long term; // in which this member was promoted, 0 while it does not lead
+    private volatile long term; // the term in which this member leads, or 0
 
-    /** @param table the leases of the state as it is now; another one after a database was installed */
+    /**
+     * @param table supplies the current lease table, which is a new object after a snapshot is installed
+     */
     LeaseKeeper(
             Replication replication,
             AppliedBarriers barriers,
@@ -72,15 +74,15 @@ final class LeaseKeeper {
     void demote() {
         term = 0;
         deadlines.demote();
-        ends.keySet().forEach(this::ended); // who waits asks again, elsewhere
+        ends.keySet().forEach(this::ended); // waiting renewals retry at the new leader
     }
 
-    /** Other data is about to take the place of what the deadlines are of. */
+    /** Discards the deadlines because the database is about to be replaced. */
     void pause() {
         deadlines.demote();
     }
 
-    /** That has happened: where this member leads, all leases begin anew. */
+    /** Restarts the deadlines of all leases after the database was replaced, if this member is the leader. */
     void resume() {
         ends.keySet().forEach(this::ended);
         if (term != 0) {
@@ -88,25 +90,25 @@ final class LeaseKeeper {
         }
     }
 
-    /** A grant was applied and committed. */
+    /** Starts the deadline of a lease whose grant was applied and committed. */
     void granted(Lease lease) {
         deadlines.granted(lease, nowMillis());
     }
 
-    /** A revocation was applied and committed. */
+    /** Drops the deadline of a lease whose revocation was applied and committed. */
     void revoked(long leaseId) {
         deadlines.revoked(leaseId);
         ended(leaseId);
     }
 
-    /** Proposes what is due. To be called every {@link #TICK_MILLIS}. */
+    /** Proposes the revocations and checkpoints that are due. Call it every {@link #TICK_MILLIS}. */
     void tick() {
         long leading = term;
         if (leading == 0 || !leadsIn(leading)) {
             return;
         }
         for (long over : deadlines.expired(nowMillis(), REVOKES_PER_TICK_MAX)) {
-            // A refusal needs no answer: the lease is shown again, or it is gone.
+            // A failure can be ignored: either the lease is reported as expired again, or it no longer exists.
             var unused = proposer.proposeInTerm(new Command.LeaseRevoke(over), leading)
                     .thenAccept(outcome -> {
                         if (outcome instanceof Outcome.LeaseRevoked) {
@@ -116,7 +118,7 @@ final class LeaseKeeper {
         }
         List<Lease> due = deadlines.dueCheckpoints(nowMillis(), CHECKPOINTS_PER_TICK_MAX);
         if (!due.isEmpty()) {
-            // Never sent again, so nothing that is proposed later can come into the log before it.
+            // This proposal is never retried, so no later proposal can precede it in the log.
             proposer.proposeInTerm(
                     new Command.LeaseCheckpoint(due.stream()
                             .map(lease -> new Command.LeaseCheckpoint.Remaining(lease.id(), lease.remainingSeconds()))
@@ -126,7 +128,7 @@ final class LeaseKeeper {
         }
     }
 
-    /** Answers a member. The answer says so where this one cannot prove that it leads. */
+    /** Handles a member's lease request. Responds "not leading" if this member cannot confirm its leadership. */
     CompletableFuture<byte[]> answer(LeaderQuestion question) {
         long leading = term;
         return proven(leading, () -> answerLeading(question, leading))
@@ -134,10 +136,9 @@ final class LeaseKeeper {
     }
 
     /**
-     * Runs {@code then} once it is proven that this member leads in {@code leading}, since the call: by a
-     * read barrier, provided that it leads in the same term when that is passed. A member that leads
-     * confirms with its own voters; another one asks the leader, and has heard of the end of its own term
-     * before it has applied what that one answers with.
+     * Runs {@code then} after confirming that this member is still the leader in term {@code leading}: it passes a read
+     * barrier and then checks the term again. A real leader confirms the barrier with a quorum. A deposed leader gets
+     * the read index from the new leader, and learns that its term has ended before it has applied that index.
      */
     private CompletableFuture<byte[]> proven(long leading, Supplier<CompletableFuture<byte[]>> then) {
         if (leading == 0 || !leadsIn(leading)) {
@@ -161,21 +162,21 @@ final class LeaseKeeper {
         if (ttlSeconds != LeaseDeadlines.CHECKPOINTED) {
             return renewal(leaseId, ttlSeconds);
         }
-        // Before the renewal, or the next leader would start from a remaining time that is no longer true; and proven
-        // anew, for this one took its time.
+        // Reset the checkpoint before renewing, or the next leader would start from a stale remaining TTL. The reset
+        // takes time, so confirm leadership again afterwards.
         var whole = new Command.LeaseCheckpoint.Remaining(leaseId, 0);
         return proposer.propose(new Command.LeaseCheckpoint(List.of(whole)))
                 .thenCompose(reset ->
                         proven(leading, () -> renewal(leaseId, deadlines.renewAfterReset(leaseId, nowMillis()))));
     }
 
-    /** The answer to what the deadlines say of a renewal. */
+    /** Converts the result of {@code LeaseDeadlines.renew}, a TTL or a status code, to a response. */
     private CompletableFuture<byte[]> renewal(long leaseId, long ttlSeconds) {
         if (ttlSeconds == LeaseDeadlines.NOT_LEADING || ttlSeconds == LeaseDeadlines.CHECKPOINTING) {
             return CompletableFuture.completedFuture(LeaderQuestion.notLeading());
         }
         if (ttlSeconds == LeaseDeadlines.EXPIRED) {
-            return end(leaseId).thenApply(ended -> LeaderQuestion.notLeading()); // asked again, it is unknown
+            return end(leaseId).thenApply(ended -> LeaderQuestion.notLeading()); // the retry finds no such lease
         }
         if (ttlSeconds > 0) {
             renewed.increment();
@@ -196,11 +197,11 @@ final class LeaseKeeper {
         return LeaderQuestion.encodeStatus(new LeaseStatus(leaseId, lease.ttlSeconds(), remaining, keys));
     }
 
-    /** Completes when the revocation of an expired lease is applied, or when this member leads no more. */
+    /** Completes when the revocation of an expired lease is applied, or when this member loses leadership. */
     private CompletableFuture<Void> end(long leaseId) {
         CompletableFuture<Void> end = ends.computeIfAbsent(leaseId, id -> new CompletableFuture<>());
         if (!table.get().exists(leaseId) || !deadlines.isLeading()) {
-            ended(leaseId); // it happened before this was in the map
+            ended(leaseId); // revoked or demoted before the future was registered
         }
         return end;
     }
@@ -212,12 +213,12 @@ final class LeaseKeeper {
         }
     }
 
-    /** Renewals granted here. */
+    /** Returns the number of renewals that this member handled as leader. */
     long renewed() {
         return renewed.sum();
     }
 
-    /** Leases that ended here because nobody renewed them. */
+    /** Returns the number of expired leases that this member revoked as leader. */
     long expired() {
         return expired.sum();
     }

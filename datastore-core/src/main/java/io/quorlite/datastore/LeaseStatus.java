@@ -5,13 +5,13 @@ import io.quorlite.mvcc.Excerpt;
 import java.util.List;
 
 /**
- * A lease as the leader knows it.
+ * A lease's status, as reported by the leader.
  *
- * @param remainingSeconds -1 where there is no such lease
- * @param keys the attached keys in order, where they were asked for
+ * @param remainingSeconds the remaining TTL, or -1 if the lease does not exist
+ * @param keys the attached keys, sorted; empty unless they were requested
  */
 public record LeaseStatus(long id, long grantedTtlSeconds, long remainingSeconds, List<Bytes> keys) {
-    /** As messages and logs show it. */
+    /** Returns a one-line summary for messages and logs. */
     @Override
     public String toString() {
         return remainingSeconds < 0

@@ -8,10 +8,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 
 /**
- * A member's way to the replicated log, and how far that is applied here.
+ * The components through which a member uses the Raft log: proposals, read barriers and the applied index.
  *
- * @param attempts at what needs the leader and changes nothing
- * @param recent what is known of the group, a tick old at most: asking the log for each request costs too much
+ * @param attempts retries read-only calls that need the leader
+ * @param recent the Raft status, at most one tick old; querying it for every request would be too expensive
  */
 record LogParts(
         Replication replication,
@@ -20,7 +20,7 @@ record LogParts(
         AppliedBarriers barriers,
         Proposer proposer,
         Recent recent) {
-    /** The same object for as long as the member runs. */
+    /** A mutable holder of the cached Raft status. */
     static final class Recent {
         volatile ReplicationStatus status;
 
@@ -29,7 +29,9 @@ record LogParts(
         }
     }
 
-    /** @param origin see {@link Proposer} */
+    /**
+     * @param origin the origin id of this process's proposals; see {@link Proposer}
+     */
     static LogParts over(
             Replication replication, StorePosition position, long origin, long timeoutNanos, LongSupplier nanoClock) {
         AppliedIndex applied = new AppliedIndex(position.appliedIndex(), position.appliedTerm());
@@ -56,7 +58,7 @@ record LogParts(
         attempts.tick();
     }
 
-    /** Cuts it. One that finds another under way waits for its turn. */
+    /** Compacts the Raft log, retrying while another compaction is in progress. */
     CompletableFuture<Void> compact() {
         return attempts.call(replication::compactLog, Set.of(DatastoreException.Kind.OVERLOADED));
     }

@@ -4,11 +4,11 @@ import io.quorlite.replication.Member;
 import java.util.List;
 
 /**
- * How far the log of a stopped member reaches, and whom it knows.
+ * The end of a stopped member's Raft log, and the membership recorded in it.
  *
- * @param lastTerm the term of its last entry
- * @param committedIndex the last index that was certainly committed; more may have been
- * @param members the newest configuration in its log
+ * @param lastTerm the term of the last entry
+ * @param committedIndex the highest index known to be committed; later entries may be committed too
+ * @param members the latest configuration in the log
  */
 public record LogPosition(
         long clusterId,
@@ -22,7 +22,10 @@ public record LogPosition(
         members = List.copyOf(members);
     }
 
-    /** Whether everything acknowledged that is in the other log is in this one: the order by which Raft votes. */
+    /**
+     * Returns whether this log is at least as up to date as {@code other}, by Raft's election rule: last term, then
+     * last index.
+     */
     public boolean reachesAsFarAs(LogPosition other) {
         return lastTerm > other.lastTerm || lastTerm == other.lastTerm && lastIndex >= other.lastIndex;
     }

@@ -12,10 +12,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a server gets to know its callers: it compares a password with {@link #credentials}, which takes time and is its own
- * affair, and has the user known by a token from then on, on every member. Futures fail with an {@link
- * io.quorlite.auth.AuthException} where there is no such user, and otherwise with a {@link DatastoreException}. Thread-safe;
- * nothing blocks.
+ * The authentication API for servers. The server verifies a password against {@link #credentials} itself, because that
+ * is slow, and then calls {@link #begin} for a token that is valid on every member.
+ *
+ * <p>Futures fail with an {@link io.quorlite.auth.AuthException} if the user does not exist, and otherwise with a
+ * {@link DatastoreException}. Thread-safe; no method blocks.
  */
 public final class Logins {
     private final Supplier<AuthState> auth;
@@ -32,27 +33,29 @@ public final class Logins {
         this.tokens = tokens;
     }
 
-    /** Whether callers have to say who they are, as far as this member knows. */
+    /** Returns whether authentication is enabled, according to this member's local state. */
     public boolean areNeeded() {
         return auth.get().isEnabled();
     }
 
-    /** What the password of {@code user} is to be compared with. */
+    /** Returns the stored credentials against which to verify the password of {@code user}, read linearizably. */
     public CompletableFuture<Credentials> credentials(String user) {
         return Refusals.translated(records.sync().thenApply(synced -> auth.get().credentials(user)));
     }
 
     /**
-     * Makes a token for a user whose password was right.
+     * Creates a token for a user whose password the server has verified.
      *
-     * @param revision that of the {@link #credentials} it was compared with; refused if the user has others by now
+     * @param revision the revision of the {@link #credentials} used for verification; the future fails if they have
+     *     changed since
      */
     public CompletableFuture<String> begin(String user, long revision) {
         boolean understood = areNeeded() || version.isAtLeast(0, 2);
         return Refusals.translated(
                 understood
                         ? propose(user, revision)
-                        // refused, but where this member lagged; members of the first version would stop at a login
+                        // This fails unless this member was lagging. Check first, because a login entry would stop
+                        // version 0.1 members.
                         : credentials(user).thenCompose(known -> propose(user, revision)));
     }
 
@@ -67,7 +70,10 @@ public final class Logins {
                 });
     }
 
-    /** Whose token it is, also where another member made it before the call; mostly known at once. */
+    /**
+     * Returns the user that a token belongs to, or empty if the token is invalid. Also finds tokens that another member
+     * created before the call. Usually completes immediately.
+     */
     public CompletableFuture<Optional<Caller>> find(String token) {
         Caller known = known(token);
         return known != null
@@ -75,18 +81,27 @@ public final class Logins {
                 : Refusals.translated(records.sync().thenApply(synced -> Optional.ofNullable(known(token))));
     }
 
-    /** Has this member know a token for longer: who it is of still uses it, though no call begins. */
+    /**
+     * Extends a token's lifetime on this member. Call it while a client still uses the token without starting new
+     * requests.
+     */
     public void keep(String token) {
         tokens.use(token);
     }
 
-    /** Null where this member does not know it, or not yet, and where its user is another one by now. */
+    /**
+     * Returns the token's user, or null if this member does not know the token (yet) or the user has changed since the
+     * login.
+     */
     private @Nullable Caller known(String token) {
         Caller.User user = tokens.use(token);
         return user != null && auth.get().isCurrent(user) ? user : null;
     }
 
-    /** Completes when this member knows users and roles as they were at {@code revision}, if there was such a one. */
+    /**
+     * Completes when this member has applied the users and roles up to auth revision {@code revision}. If the cluster
+     * has not reached that revision, completes after a read barrier.
+     */
     public CompletableFuture<Void> reach(long revision) {
         return auth.get().revision() >= revision
                 ? CompletableFuture.completedFuture(null)

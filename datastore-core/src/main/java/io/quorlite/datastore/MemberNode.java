@@ -26,19 +26,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * A running member: the one place where the parts are wired, and the order in which they start and stop. Thread-safe.
- */
+/** A running member. The only place where the components are wired together, started and stopped. Thread-safe. */
 final class MemberNode implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(MemberNode.class);
 
-    /** How long a closing member waits for the answers to what is under way. */
+    /** How long a closing member waits for in-flight proposals to complete. */
     private static final Duration DRAIN_MAX = Duration.ofSeconds(1);
 
-    /**
-     * How long whoever closes a member waits for the end of that; the disk may
-     * take longer, and keeps the directory locked.
-     */
+    /** How long {@link #close} waits. If disk I/O takes longer, the directory stays locked until it finishes. */
     private static final Duration CLOSE_MAX = Duration.ofSeconds(60);
 
     private final DatastoreConfig config;
@@ -72,7 +67,7 @@ final class MemberNode implements AutoCloseable {
     private final Closing closing;
     private volatile @Nullable Exception closeFailure;
 
-    /** Opens and starts everything; what was opened is closed again if that fails. */
+    /** Opens and starts all components. On failure, closes those that were already opened. */
     static MemberNode open(DatastoreConfig config, ReplicationFactory factory, Surroundings surroundings)
             throws IOException {
         OpenedParts opened = new OpenedParts();
@@ -134,7 +129,7 @@ final class MemberNode implements AutoCloseable {
                 replication,
                 records,
                 version,
-                () -> directory.isFounding() && !state.isDamaged(), // which does not see the records
+                () -> directory.isFounding() && !state.isDamaged(), // a corrupt member cannot read the records
                 release -> directory.versionGiven(!release.equals(Release.FIRST)),
                 surroundings.random(),
                 nanoClock);
@@ -230,12 +225,12 @@ final class MemberNode implements AutoCloseable {
                 new ApplyCounts(operations),
                 integrity,
                 sql,
-                failure::stop); // the log has ended by then, and without it nothing can be mended
+                failure::stop); // replication has ended by then, so a rebuild is impossible
     }
 
     private void start() throws IOException {
         failure.stopping((reason, cause) -> {
-            state.fail(); // first: from here on nothing touches the disk
+            state.fail(); // first, to prevent further disk access
             sql.replicas().stop();
             integrity.stop(cause);
             stopServing(reason);
@@ -259,8 +254,8 @@ final class MemberNode implements AutoCloseable {
         progress.every(config.watchProgressInterval());
         RegularSaves saves = new RegularSaves(state, threads.maintenance(), failure);
         MemberRoutine.begin(this, sql, tokens, saves, threads.timer(), failure);
-        sweep.wake(); // what the last life left
-        backups.formerData().keepLater(); // the same
+        sweep.wake(); // resume work left by the previous run
+        backups.formerData().keepLater(); // likewise
         log.info(
                 "{} started member={} cluster={} appliedIndex={} revision={}",
                 config.name(),
@@ -283,7 +278,10 @@ final class MemberNode implements AutoCloseable {
         integrity.readFailed(thrown);
     }
 
-    /** What comes into the log from now on may be what this program does not understand. */
+    /**
+     * Stops the member if the cluster version now exceeds this binary's, because it might not understand later log
+     * entries.
+     */
     private void versionMayHaveChanged() {
         try {
             version.changed();
@@ -293,7 +291,10 @@ final class MemberNode implements AutoCloseable {
         }
     }
 
-    /** A member that cannot apply must not lead. Not on the thread of the failure, which may be one of the log's. */
+    /**
+     * Closes replication, because a member that cannot apply must not lead. Asynchronous, as the failed thread may be a
+     * Raft thread.
+     */
     private void leaveGroup() {
         try {
             threads.maintenance().execute(logParts.replication()::close);
@@ -413,10 +414,10 @@ final class MemberNode implements AutoCloseable {
     }
 
     /**
-     * Returns when nothing writes to the directory any more, which then is free; at once where that would
-     * wait for the very thread that it is called on.
+     * Closes the member and returns after the directory is unlocked. If called from a thread that closing has to wait
+     * for, it only starts closing and returns immediately.
      *
-     * @throws DatastoreException if that takes too long; it goes on, and the directory stays locked until it is done
+     * @throws DatastoreException on timeout; closing continues, and the directory stays locked until it is done
      */
     @Override
     public void close() {
@@ -438,8 +439,8 @@ final class MemberNode implements AutoCloseable {
         sql.replicas().closing();
         step(failures, sql.rebuild()::close);
         step(failures, integrity::close);
-        step(failures, logParts.replication()::close); // hands leadership over, and applies what it still can
-        boolean written = !failures.isEmpty(); // maybe, still
+        step(failures, logParts.replication()::close); // transfers leadership, applies what it can
+        boolean written = !failures.isEmpty(); // if so, the Raft log may still be writing
         step(failures, () -> stopServing(Refusals.stopped()));
         step(failures, () -> endWatches(written));
         step(failures, sql.leaderSessions()::close);
@@ -470,7 +471,7 @@ final class MemberNode implements AutoCloseable {
         }
     }
 
-    /** Something to do at closing, whatever became of what was done before. */
+    /** A shutdown step, which runs even if earlier steps failed. */
     private interface Step {
         void run() throws Exception;
     }

@@ -6,15 +6,15 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * What a member has its leader do to one of them, and the binary form; numbers are big-endian. Said again, it has
- * the same number and is the same order.
+ * A membership change request from a member to the leader, and its wire format (big-endian). A retry has the same
+ * {@code number}, which lets the leader recognize it.
  *
  * <pre>
- * order   version:1 = 2 | verb:1 | number:8 | member id:8 | address, of a move: UTF-8
- * answer  1 not the leader's to say, ask again | 2 under way, ask again | 3 + ordinal of a {@link MemberOutcome}
+ * request   version:1 = 2 | verb:1 | number:8 | member id:8 | address (MOVE only): UTF-8
+ * response  1 not the leader, retry | 2 in progress, retry | 3 + ordinal of a {@link MemberOutcome}
  * </pre>
  *
- * @param address where it is moved to; empty for other verbs
+ * @param address the new peer address for {@code MOVE}; empty for other verbs
  */
 record MemberOrder(Verb verb, long number, long memberId, String address) {
     private static final byte VERSION = 2; // 1 is a LeaderQuestion
@@ -29,7 +29,7 @@ record MemberOrder(Verb verb, long number, long memberId, String address) {
         MOVE
     }
 
-    /** A new one. */
+    /** Creates a request with a new random number and no address. */
     static MemberOrder of(Verb verb, long memberId) {
         return of(verb, memberId, "");
     }
@@ -53,12 +53,14 @@ record MemberOrder(Verb verb, long number, long memberId, String address) {
                 .array();
     }
 
-    /** Whether {@code question} is one, and none about leases. */
+    /** Returns whether the encoded request is a membership change request. */
     static boolean isOne(byte[] question) {
         return question.length >= HEAD_BYTES && question[0] == VERSION;
     }
 
-    /** @throws IllegalArgumentException if this version knows no such order */
+    /**
+     * @throws IllegalArgumentException if this version does not know the request's verb
+     */
     static MemberOrder decode(byte[] order) {
         if (order[1] < 0 || order[1] >= Verb.values().length) {
             throw new IllegalArgumentException("not an order that this version knows");

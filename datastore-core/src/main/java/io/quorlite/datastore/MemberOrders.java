@@ -22,9 +22,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes of the group that any member may be asked for, as clients of etcd do: it has the leader make them, whichever that
- * is by then, behind the guard of {@link ClusterMembers}. Each completes when it is committed, and may be asked for again.
- * Fails with a {@link DatastoreException}, whose kind says whether the outcome is known. Thread-safe; nothing blocks.
+ * The API for membership change requests that works on any member, like etcd's Cluster service. Changes are forwarded
+ * to the current leader and are subject to the quorum check of {@link ClusterMembers}.
+ *
+ * <p>Each future completes when its change is committed, and each request is safe to retry. Futures fail with a
+ * {@link DatastoreException}, whose kind tells whether the outcome is known. Thread-safe; no method blocks.
  */
 public final class MemberOrders {
     private static final int ATTEMPTS_MAX = 10;
@@ -38,12 +40,10 @@ public final class MemberOrders {
     private final Supplier<CompletableFuture<Void>> terminated;
 
     /**
-     * Of one member.
-     *
-     * @param attempts with {@link GroupMembers#TIMEOUT}
-     * @param networked whether others can reach it
-     * @param secured whether members speak TLS
-     * @param terminated as {@link Datastore#terminated}
+     * @param attempts the retrier, whose timeout must be {@link GroupMembers#TIMEOUT}
+     * @param networked whether other members can reach this member
+     * @param secured whether members use TLS
+     * @param terminated supplies the future of {@link Datastore#terminated}
      */
     MemberOrders(
             Replication replication,
@@ -62,17 +62,20 @@ public final class MemberOrders {
         this.terminated = terminated;
     }
 
-    /** Whether members speak TLS with each other. */
+    /** Returns whether members use TLS between each other. */
     public boolean isSecured() {
         return secured;
     }
 
-    /** Those that were added and are not in the group yet. */
+    /** Returns the members that were {@linkplain #add added} but have not joined the Raft group yet. */
     public List<ExpectedMember> expected() {
         return awaited(ExpectedMembers.in(records)).toList();
     }
 
-    /** Without those that came meanwhile, or came and were removed: the leader takes them off the list a little later. */
+    /**
+     * Filters out members that have already joined, even if removed since. The leader deletes them from the list a
+     * little later.
+     */
     private Stream<ExpectedMember> awaited(ExpectedMembers.Known known) {
         Set<Long> came = Stream.concat(replication.members().stream(), replication.formerMembers().stream())
                 .map(Member::id)
@@ -80,15 +83,16 @@ public final class MemberOrders {
         return known.members().stream().filter(each -> !came.contains(each.id()));
     }
 
-    /** One that may be {@linkplain #add added}. */
+    /** Creates a description of a joining member, with a random id, to pass to {@link #add}. */
     public static ExpectedMember newcomer(PeerAddress address, boolean learner) {
-        // positive, as some clients keep ids in signed numbers
+        // positive, because some clients store ids as signed numbers
         return new ExpectedMember(ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE), address, learner);
     }
 
     /**
-     * Expects a newcomer: as soon as it runs it is taken into the group, with a vote unless it is a learner. A store of a
-     * program is opened with its {@link DatastoreConfig.Invitation}.
+     * Registers a joining member. As soon as that member runs, the leader adds it to the Raft group, as a voter unless
+     * it is marked as a learner. An embedded store joins by being opened with a matching
+     * {@link DatastoreConfig.Invitation}.
      */
     public CompletableFuture<MemberOutcome> add(ExpectedMember newcomer) {
         if (!networked) {
@@ -104,7 +108,10 @@ public final class MemberOrders {
         });
     }
 
-    /** Removes one for good, as {@link ClusterMembers#remove}, the leader, too. */
+    /**
+     * Removes a member permanently, like {@link ClusterMembers#remove}, but can also remove the leader or a member that
+     * has not joined yet.
+     */
     public CompletableFuture<MemberOutcome> remove(long memberId) {
         return amongExpected(ATTEMPTS_MAX, known -> {
             ExpectedMember newcomer = find(memberId, known);
@@ -112,7 +119,9 @@ public final class MemberOrders {
         });
     }
 
-    /** Gives a learner that has caught up a vote, which it keeps where votes are given by a plan. */
+    /**
+     * Promotes a learner that has caught up to a voter. Automatic role management, if enabled, then keeps it a voter.
+     */
     public CompletableFuture<MemberOutcome> promote(long memberId) {
         return amongExpected(
                 1,
@@ -121,7 +130,7 @@ public final class MemberOrders {
                         : done(MemberOutcome.NOT_IN_SYNC));
     }
 
-    /** Says where a member will be reached; one that runs there says so itself when it starts. */
+    /** Changes a member's peer address. A member that starts at a new address also announces that address itself. */
     public CompletableFuture<MemberOutcome> move(long memberId, PeerAddress address) {
         return amongExpected(ATTEMPTS_MAX, known -> {
             if (isTaken(address, memberId, known)) {
@@ -138,9 +147,13 @@ public final class MemberOrders {
         return CompletableFuture.completedFuture(outcome);
     }
 
-    // ---- those that are expected, which every member may change
+    // ---- expected (not yet joined) members, which any member may change
 
-    /** @param change completes with null where somebody else changed them first: then it is looked at again */
+    /**
+     * Runs {@code change} on an up-to-date list of expected members.
+     *
+     * @param change completes with null if the list was modified concurrently, which causes a retry
+     */
     private CompletableFuture<MemberOutcome> amongExpected(
             int attemptsLeft, Function<ExpectedMembers.Known, CompletableFuture<@Nullable MemberOutcome>> change) {
         if (attemptsLeft == 0) {
@@ -170,12 +183,15 @@ public final class MemberOrders {
                                 each -> each.id() != memberId && each.address().equals(address));
     }
 
-    // ---- what only the leader does
+    // ---- changes that only the leader makes
 
-    /** It is asked until it has an answer: the same order is under way once, and one that was carried out does no harm. */
+    /**
+     * Sends the request to the leader until it has an outcome. Retries are safe: the leader deduplicates them, and the
+     * changes are idempotent.
+     */
     private CompletableFuture<MemberOutcome> order(MemberOrder order) {
         byte[] encoded = order.encode();
-        AtomicBoolean begun = new AtomicBoolean(); // maybe
+        AtomicBoolean begun = new AtomicBoolean(); // true if the change may have started
         CompletableFuture<MemberOutcome> answer = attempts.call(() -> replication
                 .askLeader(encoded)
                 .whenComplete((said, failure) -> begun.compareAndSet(
@@ -192,7 +208,11 @@ public final class MemberOrders {
         return kind == Kind.TIMEOUT || kind == Kind.LEADER_CHANGED;
     }
 
-    /** What an order that has begun leaves behind is no refusal of it, and a removal stops its member if it is this one. */
+    /**
+     * Determines the final outcome. If the change may have started, the response to a retry of a completed change
+     * counts as success, and so does this member stopping because it was removed. Other errors then mean an unknown
+     * outcome.
+     */
     private CompletableFuture<MemberOutcome> outcome(
             MemberOrder order, boolean begun, @Nullable MemberOutcome outcome, @Nullable Throwable failure) {
         if (outcome != null) {
@@ -211,7 +231,7 @@ public final class MemberOrders {
         return CompletableFuture.failedFuture(begun ? unknown(refusal) : refusal);
     }
 
-    /** How the group answers an order that was carried out already. */
+    /** Returns the outcome that the leader reports for a retry of a change that has already been made. */
     private static MemberOutcome leftBy(Verb verb) {
         return switch (verb) {
             case REMOVE -> MemberOutcome.NO_SUCH_MEMBER;
@@ -220,7 +240,7 @@ public final class MemberOrders {
         };
     }
 
-    /** This member, and not the one that was asked. */
+    /** Returns whether this member, as opposed to the leader that it contacted, has stopped. */
     private boolean isStopped() {
         return attempts.isStopped() || replication.status().role() == ReplicationStatus.Role.STOPPED;
     }

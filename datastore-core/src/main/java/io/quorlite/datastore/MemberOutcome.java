@@ -1,22 +1,25 @@
 package io.quorlite.datastore;
 
-/** What came of a change of members that {@link MemberOrders} was asked for. All but {@link #DONE} have changed nothing. */
+/**
+ * The outcome of a membership change requested through {@link MemberOrders}. Only {@link #DONE} means that something
+ * changed.
+ */
 public enum MemberOutcome {
     DONE,
-    /** There is none with this id, or none any more. */
+    /** No member has this id, or the member was already removed. */
     NO_SUCH_MEMBER,
-    /** It has a vote already. */
+    /** The member is already a voter. */
     NOT_A_LEARNER,
-    /** It does not answer, or lacks too much, to be given a vote. */
+    /** The member is unreachable or lags too far behind to be promoted. */
     NOT_IN_SYNC,
-    /** Nobody would be left to decide. */
+    /** The change would leave the cluster without a voter. */
     LAST_VOTER,
-    /** Too few voters answer for the group to stand it. */
+    /** Too few voters are reachable for the cluster to keep its quorum after the change. */
     UNHEALTHY,
     /** Another member has this address. */
     ADDRESS_TAKEN,
-    /** So many are expected that none may be added before one of them has come. */
+    /** Too many added members have not joined yet. One of them must join before another can be added. */
     TOO_MANY,
-    /** This member is alone for good: it was started without an address for others. */
+    /** This member was started without a peer address, so no other member can join it. */
     NO_NETWORK
 }

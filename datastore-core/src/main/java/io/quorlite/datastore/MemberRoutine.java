@@ -6,27 +6,27 @@ import io.quorlite.members.VersionKeeper;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 
-/** What a running member does every so often. Belongs to its timer. */
+/** Schedules a running member's periodic tasks. They run on the timer thread. */
 final class MemberRoutine {
-    /** How often deadlines are looked at; a request times out at most that much late. */
+    /** The interval between deadline checks, and thus the most by which a timeout fires late. */
     private static final long TICK_MILLIS = 100;
 
-    /** How often a member says who it is until all have heard. */
+    /** The interval at which a member retries announcing its attributes, until the cluster has recorded them. */
     private static final long ANNOUNCE_MILLIS = 500;
 
-    /** How often a member looks whose disks are full. */
+    /** The interval between checks of which members' disks are full. */
     private static final long FULL_DISKS_MILLIS = 1_000;
 
-    /** How often a member tells the others what it finds wrong with itself. */
+    /** The interval at which a member publishes its own alarms to the cluster. */
     private static final long ALARMS_MILLIS = 1_000;
 
-    /** How often a member looks whether a backup that came in pieces still comes. */
+    /** The interval between checks for a stalled restore upload. */
     private static final long ABANDONED_MILLIS = 1_000;
 
-    /** How often is looked whether files of SQL databases are open that nobody uses. */
+    /** The interval between checks for idle SQL databases whose files can be closed. */
     private static final long IDLE_SQL_MILLIS = 60_000;
 
-    /** How often is looked whether somebody takes too long to receive a backup. */
+    /** The interval between checks for backup downloads that take too long. */
     private static final long SENT_BACKUPS_MILLIS = 10_000;
 
     private final LogParts log;
@@ -44,7 +44,11 @@ final class MemberRoutine {
         this.fatal = fatal;
     }
 
-    /** @param fatal hears of a task that threw: better stop than go on without deadlines */
+    /**
+     * Starts the periodic tasks.
+     *
+     * @param fatal receives any exception from a task: stopping is safer than running without deadline checks
+     */
     static void begin(
             MemberNode node,
             SqlParts sql,
@@ -81,7 +85,7 @@ final class MemberRoutine {
         group.tick(log.status().leaderId() != 0);
     }
 
-    /** Where the data is not trusted, it stays as it is. */
+    /** Expires leases, unless the CORRUPT alarm forbids changes to the data. */
     private void endLeases() {
         if (!health.alarms().isRaised(Alarm.Type.CORRUPT)) {
             leases.tick();

@@ -15,8 +15,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client's session on any member. This member does what it can: everything where it leads, and else reads that are in no transaction that
- * may write. The leader does the rest, in a session there that is opened when it is needed.
+ * A client's SQL session on any member. On the leader, everything runs locally. On a follower, reads outside a
+ * read-write transaction run locally, and all else is forwarded to a session on the leader, which is opened on demand.
  */
 final class MemberSession implements Session {
     private final Session here;
@@ -24,16 +24,19 @@ final class MemberSession implements Session {
     private final BooleanSupplier leading;
     private final BooleanSupplier databaseClosed;
     private volatile @Nullable Session there;
-    private @Nullable Session wrote; // last
-    /** Whether this member may not have all that the session wrote, nor the leader all that it saw here. */
+    private @Nullable Session wrote; // the session that ran the last write
+    /**
+     * Whether the session has written through another member. The local replica may then lack those writes, and a new
+     * leader may lack data that the session read locally.
+     */
     private boolean behind;
 
     private volatile boolean closed;
 
     /**
-     * @param here on this member alone
-     * @param leaders opens one on whoever leads; reaches nobody before it is used
-     * @param leading whether this member does
+     * @param here the local session
+     * @param leaders creates a session on the current leader, which connects on first use
+     * @param leading whether this member is the leader
      * @param databaseClosed whether this member has closed the database, which is permanent
      */
     MemberSession(Session here, Supplier<Session> leaders, BooleanSupplier leading, BooleanSupplier databaseClosed) {
@@ -48,14 +51,14 @@ final class MemberSession implements Session {
         if (open == null) {
             open = leaders.get();
             there = open;
-            if (closed) { // meanwhile
+            if (closed) { // closed concurrently
                 open.close();
             }
         }
         return open;
     }
 
-    /** Who has the transaction that is open; null for none. */
+    /** Returns the session, local or remote, that has an open transaction; null if neither has. */
     private @Nullable Session inCharge() {
         Session open = there;
         return here.inTransaction() ? here : open != null && open.inTransaction() ? open : null;
@@ -63,7 +66,7 @@ final class MemberSession implements Session {
 
     @Override
     public Results execute(Request request) throws SessionException {
-        if (there == null && leading.getAsBoolean()) { // the usual case, which has not a microsecond to lose
+        if (there == null && leading.getAsBoolean()) { // fast path for the usual case
             return here.execute(request);
         }
         Session place = inCharge();
@@ -85,7 +88,9 @@ final class MemberSession implements Session {
                 || SqlText.split(request.sql()).stream().allMatch(SqlText::onlyReads);
     }
 
-    /** Whether it asks for what the session did, which is known where it wrote last. */
+    /**
+     * Returns whether the request queries the last rowid or change count, which only the session that wrote last knows.
+     */
     private static boolean asksForPast(Request request) {
         return SqlText.split(request.sql()).stream().anyMatch(text -> text.asksForRowid() || text.asksForChanges());
     }
@@ -94,12 +99,14 @@ final class MemberSession implements Session {
         return request.in(seeing(request.transaction()));
     }
 
-    /** One that sees what this session wrote, unless it does not matter. */
+    /**
+     * Returns transaction settings that guarantee read-your-writes if this session has written through another member.
+     */
     private Transaction seeing(Transaction transaction) {
         return behind ? transaction.elsewhere() : transaction;
     }
 
-    // cursors of both sessions have numbers of their own: those of the leader's are negative here
+    // Both sessions number their cursors independently, so the leader's cursor ids are negated here.
 
     private Results marked(Session place, Results results) {
         return place == here
@@ -115,7 +122,7 @@ final class MemberSession implements Session {
     }
 
     private static Page marked(Page page) {
-        return new Page(page.rows(), -page.cursor()); // the end stays what it is
+        return new Page(page.rows(), -page.cursor()); // the end marker, 0, is unchanged
     }
 
     @Override
@@ -142,13 +149,13 @@ final class MemberSession implements Session {
     public void begin(Transaction transaction) throws SessionException {
         Session place = inCharge();
         if (place != null) {
-            place.begin(transaction); // which it refuses
+            place.begin(transaction); // fails: a transaction is already open
         } else if (transaction.readOnly() || leading.getAsBoolean()) {
             here.begin(seeing(transaction));
         } else {
             behind = true;
             wrote = there();
-            there().begin(seeing(transaction)); // another may lead by now, and have yet to do what was seen here
+            there().begin(seeing(transaction)); // a new leader may not have applied what was read here
         }
     }
 

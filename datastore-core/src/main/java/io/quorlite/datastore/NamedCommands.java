@@ -10,15 +10,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Proposes what clients ask for, with whom it comes from where that matters: the log has nothing of users before, which
- * members of the first version would stop at. Thread-safe; does not block.
+ * Proposes clients' commands, wrapped with the caller's identity if authorization needs it. Until then the log contains
+ * no identities, because they would stop version 0.1 members. Thread-safe; does not block.
  */
 final class NamedCommands {
     private final Proposer proposer;
     private final Supplier<AuthState> auth;
     private final ClusterVersion version;
 
-    /** @param auth users and roles as applied here */
+    /**
+     * @param auth supplies the users and roles as applied on this member
+     */
     NamedCommands(Proposer proposer, Supplier<AuthState> auth, ClusterVersion version) {
         this.proposer = proposer;
         this.auth = auth;
@@ -38,8 +40,8 @@ final class NamedCommands {
         return caller instanceof Caller.Nobody
                 ? proposed
                 : proposed.thenCompose(outcome -> outcome instanceof Outcome.Denied
-                        // it began to matter meanwhile, here or, if this member lagged, long ago; nothing has happened
-                        // yet
+                        // Authentication was enabled before this member knew. The command had no effect, so retry it
+                        // with the caller.
                         ? proposer.proposeForClient(new Command.By(caller, command))
                         : CompletableFuture.completedFuture(outcome));
     }

@@ -8,14 +8,19 @@ import io.quorlite.sql.SqlDatabase;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
-/** A database of this member, by its name: it may be dropped and made again between two sessions. Thread-safe. */
+/**
+ * A session source that looks up a database by name for each session, since it may be dropped and recreated.
+ * Thread-safe.
+ */
 final class NamedDatabase implements SessionSource {
     private final Databases databases;
     private final String node;
     private final String name;
     private final boolean create;
 
-    /** @param create whether the first session makes it where it is not there */
+    /**
+     * @param create whether the first session creates the database if it does not exist
+     */
     NamedDatabase(Databases databases, String node, String name, boolean create) {
         this.databases = databases;
         this.node = node;
@@ -52,7 +57,7 @@ final class NamedDatabase implements SessionSource {
             Condition condition = switch (refusal.kind()) {
                 case MEMBERSHIP -> Condition.REFUSED;
                 case NO_SPACE -> Condition.NO_SPACE;
-                default -> Condition.UNREACHABLE; // also where it may be made yet: the next one finds it
+                default -> Condition.UNREACHABLE; // even if the creation may still commit; a retry finds it
             };
             throw new SessionException(condition, String.valueOf(refusal.getMessage()));
         }

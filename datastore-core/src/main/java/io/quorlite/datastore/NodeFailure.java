@@ -16,14 +16,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The first thing that happened after which this member must not go on, and what is stopped
- * then. A replica that is down is safe, one that is wrong is not. Thread-safe; hears of failures
- * on any thread, and stops the parts on that one.
+ * Records a member's first fatal error and stops its components, because a stopped replica is safe and a wrong one is
+ * not. Thread-safe; the components are stopped on the thread that reports the error.
  */
 final class NodeFailure implements Consumer<Throwable> {
     private static final Logger log = LoggerFactory.getLogger(NodeFailure.class);
 
-    /** Stops a part; does not block. */
+    /** A callback that stops a component. It must not block. */
     interface Stop {
         void stop(DatastoreException reason, Throwable cause);
     }
@@ -35,13 +34,18 @@ final class NodeFailure implements Consumer<Throwable> {
     private volatile @Nullable Thread telling;
     private volatile Predicate<CorruptDatabaseException> mending = damage -> false;
 
-    /** @param directory the member's */
+    /**
+     * @param directory the member's data directory
+     */
     NodeFailure(String name, Path directory) {
         this.name = name;
         this.directory = directory;
     }
 
-    /** Has {@code stop} called at the failure, after those given before; at once if that has been. */
+    /**
+     * Registers a callback for the first fatal error. Callbacks run in registration order, or immediately if the member
+     * has already failed.
+     */
     void stopping(Stop stop) {
         Throwable happened;
         synchronized (this) {
@@ -53,7 +57,10 @@ final class NodeFailure implements Consumer<Throwable> {
         }
     }
 
-    /** Asks {@code mending} first where the database is damaged: if it says so, that is its affair and no failure. */
+    /**
+     * Sets the handler for database corruption. If the handler returns true, it repairs the database and the member
+     * does not stop.
+     */
     void mendedBy(Predicate<CorruptDatabaseException> mending) {
         this.mending = mending;
     }
@@ -65,7 +72,7 @@ final class NodeFailure implements Consumer<Throwable> {
         }
     }
 
-    /** The same for what cannot be mended. */
+    /** Stops the member because of {@code happened}, without attempting a repair. */
     void stop(Throwable happened) {
         Throwable failure = FullDisk.named(directory, happened);
         List<Stop> due;
@@ -93,7 +100,7 @@ final class NodeFailure implements Consumer<Throwable> {
         }
     }
 
-    /** Whether the caller is somebody's who was told of the failure, on the thread that failed. */
+    /** Returns whether the current thread is running the stop callbacks. */
     boolean isTelling() {
         return telling == Thread.currentThread();
     }

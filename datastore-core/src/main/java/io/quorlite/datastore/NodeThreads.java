@@ -14,23 +14,25 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The threads of a member beside those of the log: named, few, bounded. What may take long has threads of its own, so
- * that it keeps nothing waiting that does not.
+ * A member's bounded thread pools, apart from the Raft library's threads. Slow work has its own pools, so that it does
+ * not delay fast work.
  */
 final class NodeThreads implements AutoCloseable {
-    /** Reads that wait for a thread; beyond them a read is refused. The short and the long ones are counted apart. */
+    /** The limit on queued reads, above which reads are rejected. Applies to short and long reads separately. */
     static final int WAITING_READS_MAX = 10_000;
 
-    /** Hashes that wait for the one under way; beyond them a hash is refused. */
+    /** The limit on queued hash computations, above which they are rejected. */
     static final int WAITING_HASHES_MAX = 16;
 
-    /** Former data that waits for the work on other; what is refused is worked on after the next start. */
+    /**
+     * The limit on queued conversions of pre-restore data to backups. Rejected conversions run after the next start.
+     */
     private static final int WAITING_FORMER_MAX = 16;
 
-    /** So many SQL databases work at the same time: each statement of one may take half a minute. */
+    /** The number of SQL databases that can work concurrently. It is high because one statement may take 30 seconds. */
     private static final int SQL_THREADS_MAX = 64;
 
-    /** Above two for each SQL database that there may be. */
+    /** The limit on queued SQL tasks: more than two for each possible database. */
     private static final int WAITING_SQL_MAX = 10_000;
 
     private static final long CLOSE_SECONDS_MAX = 10;
@@ -81,58 +83,65 @@ final class NodeThreads implements AutoCloseable {
     }
 
     /**
-     * How many connections to the database are read from at the same time at most: by the threads of reads,
-     * lists and watches, and by the one that applies, which looks up versions before. With one for each
-     * nobody waits for another's. A hash opens its own.
+     * Returns the number of read connections needed so that no thread waits for one: one for each read, list and watch
+     * thread, and one for the apply thread, which looks up previous versions. A hash computation opens its own.
      */
     static int connections(int readThreads) {
         return 2 * readThreads + WatchLimits.DEFAULT.catchUpRoundsMax() + 1;
     }
 
-    /** Short reads, bounded in number: refuses with {@link java.util.concurrent.RejectedExecutionException}. */
+    /**
+     * Returns the pool for short reads. It throws {@link java.util.concurrent.RejectedExecutionException} if its queue
+     * is full.
+     */
     ExecutorService reads() {
         return reads;
     }
 
-    /** Reads of many keys, bounded as the short ones are. */
+    /** Returns the pool for reads of many keys. Its queue is bounded. */
     ExecutorService lists() {
         return lists;
     }
 
-    /** Hashes of the whole history, one at a time; bounded, too. */
+    /** Returns the single-threaded pool for hashing the whole history. Its queue is bounded. */
     ExecutorService hashes() {
         return hashes;
     }
 
-    /** Work on data whose place a backup took: minutes beside writes, and a start goes on with it. */
+    /**
+     * Returns the pool that converts pre-restore data to a backup. That can take minutes, and resumes after a restart.
+     */
     ExecutorService formerData() {
         return formerData;
     }
 
-    /** What the log and the disk want of SQL databases. */
+    /** Returns the pool for SQL databases' background work: applying log entries and disk maintenance. */
     ExecutorService sql() {
         return sql;
     }
 
-    /** Watchers that catch up; the hub bounds what it hands over, so that nothing is ever refused. */
+    /**
+     * Returns the pool for watches that catch up on history. It never rejects a task; the hub limits how many it
+     * submits.
+     */
     ExecutorService watches() {
         return watches;
     }
 
-    /** Deadlines; nothing here blocks. */
+    /** Returns the timer for deadlines and periodic tasks. Its tasks must not block. */
     ScheduledExecutorService timer() {
         return timer;
     }
 
-    /** What may wait for the disk and for nobody else. */
+    /** Returns the executor for tasks that may block on disk I/O, but on nothing else. */
     ScheduledExecutorService maintenance() {
         return maintenance;
     }
 
-    /** Lets running tasks end, for a while; forgets those that wait. */
+    /** Shuts the pools down and waits a limited time for running tasks. Delayed tasks are discarded. */
     @Override
     public void close() {
-        timer.shutdown(); // an interrupt would close a file that a task writes
+        timer.shutdown(); // not shutdownNow: an interrupt would close a file that a task is writing
         formerData.shutdownNow();
         maintenance.shutdown();
         sql.shutdown();
@@ -159,7 +168,7 @@ final class NodeThreads implements AutoCloseable {
                 named(name));
     }
 
-    /** Lets threads go that had nothing to do for long. */
+    /** Lets all of the pool's threads exit after they have been idle for a while. */
     private static ThreadPoolExecutor seldom(ThreadPoolExecutor executor) {
         executor.allowCoreThreadTimeOut(true);
         return executor;
@@ -170,7 +179,7 @@ final class NodeThreads implements AutoCloseable {
                 (ScheduledThreadPoolExecutor) Executors.newScheduledThreadPool(1, named(name));
         scheduler.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         scheduler.setContinueExistingPeriodicTasksAfterShutdownPolicy(false);
-        scheduler.setRemoveOnCancelPolicy(true); // each SQL statement may have a deadline, which few live to see
+        scheduler.setRemoveOnCancelPolicy(true); // each SQL statement may schedule a timeout; most are cancelled
         return scheduler;
     }
 

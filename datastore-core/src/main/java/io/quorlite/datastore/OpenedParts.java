@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a member that is being opened has opened so far; closed again, last one
- * first, where the rest fails. For one thread.
+ * The components that a starting member has opened so far, to be closed in reverse order if startup fails. Not
+ * thread-safe.
  */
 final class OpenedParts {
     private static final Logger log = LoggerFactory.getLogger(OpenedParts.class);
@@ -32,7 +32,7 @@ final class OpenedParts {
         boolean written = false;
         for (AutoCloseable part : parts) {
             if (written && part instanceof DataDirectory) {
-                continue; // nobody else may have it while the log may still write to it
+                continue; // keep the directory locked while the Raft log may still write to it
             }
             try {
                 part.close();

@@ -4,7 +4,7 @@ import io.quorlite.mvcc.OpResult;
 import io.quorlite.mvcc.TxnResult;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Operations on keys that were carried out here, reads and what the log has. Thread-safe. */
+/** Counts the key operations that this member executed, both local reads and applied log entries. Thread-safe. */
 final class OperationCounts {
     private final LongAdder ranges = new LongAdder();
     private final LongAdder puts = new LongAdder();
@@ -15,7 +15,7 @@ final class OperationCounts {
         ranges.increment();
     }
 
-    /** A lease ended, and with it so many keys. */
+    /** Counts the deletion of {@code keys} keys by a lease revocation. */
     void addRevocation(int keys) {
         deletes.add(keys);
         if (keys > 1) {

@@ -1,11 +1,12 @@
 /**
- * A datastore inside your process: keys and values with revisions, transactions, watches and leases, as etcd has them,
- * durable on this disk and, where there are other members, on theirs. {@link io.quorlite.datastore.Datastore} is the way
- * in; what it takes and gives are values of {@code io.quorlite.mvcc} and {@code io.quorlite.watch}.
+ * An embedded datastore with etcd's data model: keys and values with revisions, transactions, watches and leases. Data
+ * is durable on the local disk and, in a cluster, replicated by Raft. {@link io.quorlite.datastore.Datastore} is the
+ * entry point; its requests and results are types of {@code io.quorlite.mvcc} and {@code io.quorlite.watch}.
  *
  * <h2>Open</h2>
  *
- * <p>One store for each directory, for as long as the program runs. The directory is made where it is missing.
+ * <p>Open one store per directory and keep it for the lifetime of the application. The directory is created if it does
+ * not exist.
  *
  * <pre>{@code
  * Datastore store = Datastore.open(DatastoreConfig.inDirectory(dir));
@@ -13,28 +14,28 @@
  *
  * <h2>Write</h2>
  *
- * <p>A write is durable when its future completes. Each has a revision of its own, one higher than the last.
+ * <p>A write is durable when its future completes. Each write gets its own revision, one higher than the previous one.
  *
  * <pre>{@code
  * Bytes key = Bytes.utf8("greeting");
  * long revision = store.put(Op.Put.of(key, Bytes.utf8("hello"))).join().revision();
  * }</pre>
  *
- * <p>Several changes at once, or one that depends on what is there, are a transaction. This one writes if nobody has
- * written the key since:
+ * <p>Use a transaction for several atomic changes or for a conditional change. This one writes only if the key has not
+ * been modified since {@code revision}:
  *
  * <pre>{@code
  * Txn txn = new Txn(
  *         List.of(Compare.modRevision(key, revision)),
  *         List.of(Op.Put.of(key, Bytes.utf8("hello again"))),
- *         List.of(Op.Range.of(KeyRange.single(key)))); // otherwise: what is there now
+ *         List.of(Op.Range.of(KeyRange.single(key)))); // otherwise, read the current value
  * boolean written = store.txn(txn, ReadLevel.LINEARIZABLE).join().succeeded();
  * }</pre>
  *
  * <h2>Read</h2>
  *
- * <p>A key, a prefix or any range; {@link io.quorlite.datastore.ReadLevel} says how fresh. The old is there, too, until
- * it is compacted, which {@link io.quorlite.datastore.Datastore#compact} does when you ask for it: do so now and then.
+ * <p>Read a key, a prefix or any range; {@link io.quorlite.datastore.ReadLevel} selects the consistency. Old revisions
+ * stay readable until you call {@link io.quorlite.datastore.Datastore#compact}, which you should do periodically.
  *
  * <pre>{@code
  * KeyRange greetings = KeyRange.prefix(Bytes.utf8("greet"));
@@ -45,25 +46,25 @@
  *
  * <h2>Watch</h2>
  *
- * <p>A watch hears every change from a revision on, in order and once. Its sink is called on the store's threads and
- * must only hand over:
+ * <p>A watch receives every change from a given revision on, in order and exactly once. Its sink is called on the
+ * store's threads, so it must only pass the message on and never block:
  *
  * <pre>{@code
  * ExecutorService listener = Executors.newSingleThreadExecutor();
  * WatchStream watch = store.watch(new WatchSink() {
  *     public boolean isReady() {
- *         return true; // or false while much waits: then the history keeps the rest until you call sinkReady
+ *         return true; // false applies backpressure: delivery pauses until you call sinkReady
  *     }
  *
  *     public void deliver(WatchMessage message) {
  *         listener.execute(() -> System.out.println(message));
  *     }
  *
- *     public void fail(Throwable cause) { // nothing more will come
+ *     public void fail(Throwable cause) { // the stream failed; no more messages
  *         listener.execute(() -> System.out.println("to be watched again: " + cause));
  *     }
  *
- *     public void closed(Throwable reason) { // nor here, but the program wanted it so
+ *     public void closed(Throwable reason) { // the store was closed normally
  *         listener.shutdown();
  *     }
  * });
@@ -72,7 +73,8 @@
  *
  * <h2>Lease</h2>
  *
- * <p>What hangs on a lease goes when nobody has renewed it for its time: presence, locks, sessions.
+ * <p>Keys attached to a lease are deleted if the lease is not renewed within its TTL. Use leases for presence, locks
+ * and sessions.
  *
  * <pre>{@code
  * long lease = store.grantLease(0, 60).join().id();
@@ -82,8 +84,8 @@
  *
  * <h2>SQL</h2>
  *
- * <p>Beside the keys there are SQLite databases, replicated and durable in the same way, each behind an ordinary {@code
- * javax.sql.DataSource}. The first connection makes one that is not there.
+ * <p>The store also holds SQLite databases, which are replicated and durable like the keys. Each has a standard
+ * {@code javax.sql.DataSource}. The first connection creates the database if it does not exist.
  *
  * <pre>{@code
  * try (Connection connection = store.databases().dataSource("app").getConnection();
@@ -95,9 +97,9 @@
  *
  * <h2>Errors</h2>
  *
- * <p>Futures fail with a {@link io.quorlite.datastore.DatastoreException}, which {@code join} wraps. What was refused has
- * changed nothing. Only {@link io.quorlite.datastore.DatastoreException.Kind#OUTCOME_UNKNOWN} means that a write may
- * have happened, or may yet: read before you repeat one that must not happen twice.
+ * <p>Futures fail with a {@link io.quorlite.datastore.DatastoreException}, which {@code join} wraps. A rejected request
+ * has no effect. Only {@link io.quorlite.datastore.DatastoreException.Kind#OUTCOME_UNKNOWN} means that a write may have
+ * been applied or may still be applied: check with a read before you retry a write that is not idempotent.
  *
  * <pre>{@code
  * try {
@@ -108,13 +110,14 @@
  * }
  * }</pre>
  *
- * <p>A store that must not go on, for its disk fails, say, stops and refuses everything;
- * {@link io.quorlite.datastore.Datastore#terminated} tells of it. Close it then and open it again, or end the process.
+ * <p>After a fatal error, such as a disk failure, the store stops and rejects all requests;
+ * {@link io.quorlite.datastore.Datastore#terminated} reports this. Close the store and reopen it, or exit the process.
  *
  * <h2>Threads</h2>
  *
- * <p>Every method may be called from any thread, and none but {@code open} and {@code close} blocks. Futures complete on
- * threads of the store: continue with {@code thenApplyAsync} and an executor of yours where what follows takes long.
+ * <p>Every method may be called from any thread. Apart from {@code open}, {@code close} and methods documented as
+ * blocking, none blocks. Futures complete on the store's threads, so run slow continuations with {@code thenApplyAsync}
+ * and your own executor.
  *
  * <h2>Close</h2>
  *
@@ -122,15 +125,16 @@
  * store.close();
  * }</pre>
  *
- * <p>After it the directory is free for the next {@code open}. What was acknowledged is safe without it, too.
+ * <p>Closing unlocks the directory for the next {@code open}. Acknowledged writes are durable even if the store is
+ * never closed.
  *
  * <h2>For clusters</h2>
  *
- * <p>All of the above is the same in a group of three. {@link io.quorlite.datastore.DatastoreConfig.Builder#peers} makes
- * this store a member of one. Who runs it needs the rest of what is here: {@link io.quorlite.datastore.ClusterMembers}
- * adds and removes members, {@link io.quorlite.datastore.Datastore#roleTargets()} has votes given by themselves,
- * {@link io.quorlite.datastore.Datastore#handOver} prepares for a restart, and
- * {@link io.quorlite.datastore.SystemRecords} are the cluster's own notes.
+ * <p>The same API works in a cluster. {@link io.quorlite.datastore.DatastoreConfig.Builder#peers} makes the store a
+ * cluster member. The rest of this package is for operating a cluster: {@link io.quorlite.datastore.ClusterMembers}
+ * adds and removes members, {@link io.quorlite.datastore.Datastore#roleTargets()} controls automatic promotion and
+ * demotion, {@link io.quorlite.datastore.Datastore#handOver} prepares for a restart, and
+ * {@link io.quorlite.datastore.SystemRecords} holds cluster metadata.
  */
 @NullMarked
 package io.quorlite.datastore;
