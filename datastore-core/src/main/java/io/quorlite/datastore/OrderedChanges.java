@@ -18,20 +18,26 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * The leader's side of {@link MemberOrders}: carries each order out once, however often it is asked for it. Thread-safe;
- * nothing blocks.
+ * The leader's side of {@link MemberOrders}. Executes each membership change request once, however often it is retried.
+ * Thread-safe; no method blocks.
  */
 final class OrderedChanges {
-    /** How long voters may take to show that they are there before a removal is refused; a client of etcd waits 5 s. */
+    /**
+     * How long a removal waits for voters to prove reachable before it is rejected. Shorter than an etcd client's 5 s
+     * timeout.
+     */
     static final Duration PATIENCE = Duration.ofSeconds(3);
 
-    /** An answer says no longer than this that its sender is there, however long another one is waited for. */
+    /** The maximum age of a response that still proves a voter reachable, however long the check has been running. */
     private static final Duration FRESH = Duration.ofSeconds(1);
 
-    /** etcd's: a learner that has so much of the leader's log may vote. */
+    /** The fraction of the leader's committed log that a learner needs for promotion; the same as in etcd. */
     private static final double READY_SHARE = 0.9;
 
-    /** So many are remembered until somebody hears what came of them; one that was forgotten is carried out again. */
+    /**
+     * The limit on remembered requests whose outcome has not been fetched. An evicted request is executed again if it
+     * is retried.
+     */
     private static final int REMEMBERED_MAX = 100;
 
     private final Replication replication;
@@ -49,7 +55,7 @@ final class OrderedChanges {
         this.nanoClock = nanoClock;
     }
 
-    /** Every now and then. */
+    /** Retries pending quorum checks. Call it periodically. */
     void tick() {
         guarding.tick();
     }
@@ -73,7 +79,7 @@ final class OrderedChanges {
         return answer;
     }
 
-    /** What fails for any other reason than the group's refusal may go better the next time it is asked for. */
+    /** Starts the change. Any failure other than a definite rejection becomes a "retry" response. */
     private CompletableFuture<byte[]> begin(MemberOrder order) {
         return carriedOut(order).thenApply(MemberOrder::answer).exceptionally(failure -> MemberOrder.notLeading());
     }
@@ -113,12 +119,15 @@ final class OrderedChanges {
         });
     }
 
-    /** Who leads now is asked for the same. */
+    /** Returns a failure that makes the requester retry at the new leader. */
     private static <T> CompletableFuture<T> leftToTheNext() {
         return CompletableFuture.failedFuture(Attempts.notLeading());
     }
 
-    /** One that was just stopped may have answered a moment ago, so voters are asked for a while. */
+    /**
+     * Completes with whether the action keeps the quorum. Polls for a while, because a voter that just stopped may have
+     * responded recently.
+     */
     private CompletableFuture<Boolean> allowed(Action action, long memberId) {
         long askedNanos = nanoClock.getAsLong();
         return guarding.call(

@@ -9,7 +9,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Estimates the memory that an outcome holds. Pure. */
 final class OutcomeSize {
-    /** A version of a key with its event and its places in lists, but for the bytes of key and value. */
+    /**
+     * The overhead in bytes of one key version, with its event and list slots, excluding the key and value themselves.
+     */
     private static final int VERSION_BYTES = 200;
 
     private OutcomeSize() {}

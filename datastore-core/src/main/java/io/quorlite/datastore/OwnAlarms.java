@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** What this member finds wrong with itself, as long as it is so. Thread-safe. */
+/** The alarms that this member derives from its own current state. Each clears when its cause does. Thread-safe. */
 record OwnAlarms(
         StoreState state,
         Quota quota,
@@ -17,10 +17,13 @@ record OwnAlarms(
         FullDisks fullDisks,
         DamagedRows damagedRows,
         NodeFailure failure) {
-    /** While the leader's data is on its way. */
+    /** The alarm text while this member waits for the leader's snapshot. */
     private static final String REBUILDING = Type.CORRUPT + " rebuilding";
 
-    /** Each begins with its {@link Type}, and some say more. */
+    /**
+     * Returns the active alarms as text. Each starts with the name of its {@link Type}, optionally followed by a
+     * detail.
+     */
     List<String> words() {
         List<String> alarms = new ArrayList<>();
         if (quota.isUsedUp(state.size().inUseBytes())) {

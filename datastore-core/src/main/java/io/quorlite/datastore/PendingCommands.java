@@ -12,26 +12,25 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The commands whose callers wait for an answer, and those among them that
- * wait to be sent. Guarded by its owner's lock.
+ * The proposed commands that have no result yet, and the queue of those not yet sent. Guarded by the proposer's lock.
  */
 final class PendingCommands {
-    /** What a command is under way in. */
+    /** The in-flight log entry that carries a command. */
     interface Carrier {
-        /** One of its commands was answered. */
+        /** Called when one of the entry's commands is completed. */
         void answered();
     }
 
-    /** A command whose caller waits. */
+    /** A command whose caller is waiting for the result. */
     static final class Pending {
         final Proposal proposal;
-        final boolean again; // whether it may be sent again
+        final boolean again; // whether it may be resent
         final int bytes;
         final int operations;
         final long deadlineNanos;
         final CompletableFuture<Outcome> result = new CompletableFuture<>();
 
-        @Nullable Carrier carrier; // null while it waits
+        @Nullable Carrier carrier; // null while queued
 
         Pending(Proposal proposal, boolean again, int bytes, int operations, long deadlineNanos) {
             this.proposal = proposal;
@@ -45,30 +44,31 @@ final class PendingCommands {
             return proposal.id().sequence();
         }
 
-        /** Whether it may have entered a log. */
+        /** Returns whether the command may have entered a Raft log. */
         boolean isSent() {
             return carrier != null;
         }
     }
 
     private final Map<Long, Pending> pending = new LinkedHashMap<>(); // oldest first, so earliest deadline first
-    private final TreeMap<Long, Pending> waiting = new TreeMap<>(); // by sequence: what comes back keeps its place
+    // by sequence, so a requeued command keeps its position
+    private final TreeMap<Long, Pending> waiting = new TreeMap<>();
     private long waitingBytes;
 
-    /** Adds a command, which waits. Deadlines come in order. */
+    /** Adds a command and queues it for sending. Commands must be added in deadline order. */
     void add(Pending command) {
         pending.put(command.sequence(), command);
         queue(command);
     }
 
-    /** Has a command that was under way wait again. */
+    /** Queues a new or rejected command for sending. */
     void queue(Pending command) {
         command.carrier = null;
         waiting.put(command.sequence(), command);
         waitingBytes += command.bytes;
     }
 
-    /** Takes commands that wait, in their order: one, and more as long as they stay within the bounds. */
+    /** Dequeues commands in order, as many as fit within the limits but at least one. */
     List<Pending> gather(int operationsMax, int bytesMax) {
         List<Pending> gathered = new ArrayList<>();
         long bytes = 0;
@@ -87,7 +87,7 @@ final class PendingCommands {
         return gathered;
     }
 
-    /** Takes a command away to be answered; null if it was answered before. */
+    /** Removes a command so that it can be completed. Returns null if it was already removed. */
     @Nullable Pending remove(long sequence) {
         Pending removed = pending.remove(sequence);
         if (removed == null) {
@@ -106,7 +106,7 @@ final class PendingCommands {
         return pending.containsKey(command.sequence());
     }
 
-    /** Those whose deadline is not after {@code nowNanos}. */
+    /** Returns the commands whose deadline is at or before {@code nowNanos}. */
     List<Pending> late(long nowNanos) {
         List<Pending> late = new ArrayList<>();
         for (Pending candidate : pending.values()) {
@@ -122,7 +122,7 @@ final class PendingCommands {
         return List.copyOf(pending.values());
     }
 
-    /** Those that may have entered a log. */
+    /** Returns the commands that may have entered a Raft log. */
     List<Pending> sent() {
         return pending.values().stream().filter(Pending::isSent).toList();
     }
@@ -139,7 +139,7 @@ final class PendingCommands {
         return !waiting.isEmpty();
     }
 
-    /** The one that is sent next. */
+    /** Returns the next command to be sent, or null if none is queued. */
     @Nullable Pending firstWaiting() {
         return waiting.isEmpty() ? null : waiting.firstEntry().getValue();
     }

@@ -9,9 +9,9 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** Takes the rounds of SQL databases into the log. Thread-safe. */
+/** Proposes the commit groups of SQL databases to the Raft log. Thread-safe. */
 final class ProposedRounds implements RoundLog {
-    /** So long after a copy was refused for want of room comes the next. */
+    /** The delay before a duplicate proposal is retried after an overload or timeout. */
     private static final long AGAIN_MILLIS = 1_000;
 
     private final Proposer proposer;
@@ -19,8 +19,9 @@ final class ProposedRounds implements RoundLog {
     private final ScheduledExecutorService timer;
 
     /**
-     * @param threads undo what is lost, which may take long: the proposer's callers are the log, and all deadlines
-     * @param timer proposes again what was refused
+     * @param threads runs the rollback of failed commit groups, which is too slow for the Raft and timer threads that
+     *     complete proposals
+     * @param timer schedules retries
      */
     ProposedRounds(Proposer proposer, Executor threads, ScheduledExecutorService timer) {
         this.proposer = proposer;
@@ -43,13 +44,14 @@ final class ProposedRounds implements RoundLog {
         try {
             threads.execute(lost);
         } catch (RejectedExecutionException e) {
-            lost.run(); // or nobody would write there any more
+            lost.run(); // otherwise the database would stay blocked for writes
         }
     }
 
     /**
-     * The log may have the round or not, and nobody writes to its database before that is known. With another copy it has it, at the
-     * latest then: the second to come does nothing. What becomes of the copy says nothing of the first one.
+     * Proposes a duplicate of a commit group whose outcome is unknown, because the database accepts no writes until the
+     * outcome is known. If both entries commit, the second is a no-op. A failure of the duplicate says nothing about
+     * the original.
      */
     private void proposeAgain(SqlRound round, long term) {
         var unused = proposer.proposeInTerm(round, term).whenComplete((outcome, failure) -> {

@@ -21,40 +21,40 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Puts commands into the log and finds their results in the committed stream.
+ * Proposes commands to the Raft log and completes their futures when they are applied.
  *
- * <p>Commands that wait are gathered into one entry. There is no timer: with fewer than
- * {@link #IN_FLIGHT_MAX} entries under way a command leaves at once, otherwise when one of them is applied.
- * Whoever finds something to send sends it, the caller of {@link #propose} or the apply thread; one at a
- * time, so that commands leave in the order in which they came.
+ * <p>Queued commands are batched into one entry. There is no batching timer: a command is sent immediately if fewer
+ * than {@link #IN_FLIGHT_MAX} entries are in flight, and otherwise when one of them is applied. The caller of
+ * {@link #propose} or the apply thread does the sending, one thread at a time, so commands are sent in arrival order.
  *
- * <p>What a caller is told follows from how far its command got. One that never entered a log is sent again while its
- * deadline lasts, or refused. One that was sent has an unknown outcome until it is seen applied, or until an entry of a
- * later term is: a log never takes up an earlier term's entry again.
+ * <p>A command that never entered a log is resent until its deadline, or rejected. The outcome of a sent command is
+ * unknown until either it is applied or an entry of a later term is. In the second case it has failed, because an
+ * earlier term's entry never follows a later term's.
  *
- * <p>Thread-safe. One lock guards all state; neither the replicated log nor a
- * caller's future is touched while it is held.
+ * <p>Thread-safe. One lock guards all state; it is never held while calling the Raft log or completing a future.
  */
 final class Proposer {
     static final int ENTRY_OPERATIONS_MAX = 512;
     static final int ENTRY_BYTES_MAX = 1 << 20;
 
     /**
-     * Enough to keep the log's pipeline busy, few enough that entries grow under load. With 4, a dozen callers on
-     * a slow disk were written in three groups in turn, each waiting for two others: what came during a sync
-     * found no place before the next one had begun.
+     * The limit on entries in flight: enough to keep the replication pipeline busy, yet few enough that entries grow
+     * under load. A limit of 4 is too low on a slow disk: commands that arrive during one sync then miss the next one.
      */
     static final int IN_FLIGHT_MAX = 16;
 
     static final int PENDING_MAX = 20_000;
 
-    /** Follows the heap, but always admits the largest request, which has 10 MiB. */
+    /**
+     * The limit on the total size of queued commands. It scales with the heap, but always admits the largest request
+     * (10 MiB).
+     */
     static final long WAITING_BYTES_MAX =
             Math.min(64L << 20, Math.max(12L << 20, HeapLimits.ofThisProcess().resultBytes()));
 
     /**
-     * Clients' commands are refused once the next to be sent has waited for this part of the timeout: who comes behind it
-     * would wait as long, and be under way at the deadline, with an outcome that nobody knows.
+     * Client commands are rejected once the head of the queue has waited for the timeout divided by this number. A new
+     * command would wait as long, still be in flight at its deadline, and so have an unknown outcome.
      */
     private static final int WAIT_DIVISOR = 2;
 
@@ -70,14 +70,17 @@ final class Proposer {
     private long lastSequence;
     private long appliedTerm;
     private int inFlight;
-    private boolean leaderless; // an entry came back for want of a leader: nothing leaves until one is known
+    private boolean leaderless; // no leader took an entry; sending pauses until one is known
     private boolean sending;
-    private final List<Runnable> later = new ArrayList<>(); // answers that the next look gives
-    private long failed; // callers that were told so
-    private @Nullable DatastoreException refused; // new commands are; a step towards stopped
+    private final List<Runnable> later = new ArrayList<>(); // completions deferred to the next expire()
+    private long failed; // commands that failed
+    private @Nullable DatastoreException refused; // if set, new commands fail with it; precedes stopped
     private @Nullable DatastoreException stopped;
 
-    /** @param origin drawn at random at this start, so that an earlier life's commands are not taken for this one's */
+    /**
+     * @param origin a random id for this process run, so that commands of an earlier run are not mistaken for this
+     *     run's
+     */
     Proposer(Replication replication, long origin, long timeoutNanos, LongSupplier nanoClock) {
         this.replication = replication;
         this.origin = origin;
@@ -85,19 +88,26 @@ final class Proposer {
         this.nanoClock = nanoClock;
     }
 
-    /** Completes with what applying {@code command} here gave, or fails with a {@link DatastoreException}. */
+    /**
+     * Proposes a command. Completes with the outcome of applying it on this member, or fails with a
+     * {@link DatastoreException}.
+     */
     CompletableFuture<Outcome> propose(Command command) {
         return propose(command, true, true);
     }
 
-    /** The same for what a client wants. It is refused at once where too much waits for it to be answered in time. */
+    /**
+     * Proposes a client's command like {@link #propose}, but rejects it immediately if the queue is too slow to meet
+     * the timeout.
+     */
     CompletableFuture<Outcome> proposeForClient(Command command) {
         return propose(command, true, false);
     }
 
     /**
-     * Proposes what this member decided as the leader of {@code term}: it is never sent again, and it does nothing if
-     * it ends up in an entry of another term. A leader's clock says nothing about leases under its successor.
+     * Proposes a decision that this member made as the leader of {@code term}. The command is never resent, and is a
+     * no-op if it ends up in an entry of another term. For example, one leader's lease deadlines do not hold under its
+     * successor.
      */
     CompletableFuture<Outcome> proposeInTerm(Command command, long term) {
         return propose(new Command.InTerm(term, command), false, true);
@@ -125,16 +135,20 @@ final class Proposer {
         return added.result;
     }
 
-    /** Whether a command was proposed here, since the start: only then may somebody wait for its result. */
+    /**
+     * Returns whether the command was proposed by this process run, in which case a caller may be waiting for its
+     * result.
+     */
     boolean isOwn(RequestId id) {
         return id.origin() == origin;
     }
 
     /**
-     * An entry was applied and committed to the database. Called for each, in their order, empty ones too.
+     * Completes the commands of an entry that was applied and committed to the database. Call it for every entry in log
+     * order, including empty ones.
      *
-     * @param proposals those of the entry, or only those that are {@link #isOwn}
-     * @param results pairs with {@code proposals}
+     * @param proposals the entry's proposals; may be limited to those for which {@link #isOwn} is true
+     * @param results the outcomes, parallel to {@code proposals}
      */
     void applied(long term, List<Proposal> proposals, List<Outcome> results) {
         List<Runnable> answers = new ArrayList<>(proposals.size());
@@ -152,14 +166,14 @@ final class Proposer {
                 }
             }
         }
-        send(); // first, so that the log works while the callers are told
+        send(); // first, so that replication proceeds while callbacks run
         answers.forEach(Runnable::run);
     }
 
     /**
-     * The committed stream skips entries: this member is given a copy of the state in their place. Whatever was sent
-     * may be in it, unseen, so that no later entry says anything about it any more. Callers hear of it from {@link #expire}:
-     * they may close the store, which the thread that installs a copy would wait for in vain.
+     * Fails all sent commands with an unknown outcome, because a snapshot is replacing log entries and may contain
+     * those commands. The futures are completed later, by {@link #expire}: a callback may close the store, which would
+     * deadlock the thread that installs the snapshot.
      */
     void streamInterrupted() {
         synchronized (lock) {
@@ -169,7 +183,7 @@ final class Proposer {
         }
     }
 
-    /** A leader is known, or may be: what came back for want of one is sent again. */
+    /** Resumes sending, because a leader is or may be known. */
     void leaderKnown() {
         synchronized (lock) {
             leaderless = false;
@@ -177,7 +191,7 @@ final class Proposer {
         send();
     }
 
-    /** Answers those whose deadline has passed. To be called every now and then. */
+    /** Fails the commands whose deadline has passed. Call it periodically. */
     void expire() {
         List<Runnable> answers = new ArrayList<>();
         synchronized (lock) {
@@ -190,28 +204,28 @@ final class Proposer {
         send();
     }
 
-    /** Commands that have no answer yet. */
+    /** Returns the number of commands that have not completed yet. */
     long pending() {
         synchronized (lock) {
             return pending.size();
         }
     }
 
-    /** Commands that ended without a result. */
+    /** Returns the number of commands that failed without a result. */
     long failed() {
         synchronized (lock) {
             return failed;
         }
     }
 
-    /** Takes no more commands; those it has go on. */
+    /** Rejects new commands from now on. Pending commands continue. */
     void refuse(DatastoreException reason) {
         synchronized (lock) {
             refused = reason;
         }
     }
 
-    /** Waits until all commands are answered, but not for longer than {@code longest}. */
+    /** Waits until all pending commands have completed, for at most {@code longest}. */
     void awaitIdle(Duration longest) {
         long end = System.nanoTime() + longest.toNanos();
         synchronized (lock) {
@@ -220,12 +234,12 @@ final class Proposer {
                     TimeUnit.NANOSECONDS.timedWait(lock, left);
                 }
             } catch (InterruptedException e) {
-                Thread.currentThread().interrupt(); // whoever closes in a hurry does not wait
+                Thread.currentThread().interrupt(); // an interrupt ends the wait
             }
         }
     }
 
-    /** Nothing is proposed or applied from now on. What was sent has an unknown outcome, the rest is refused. */
+    /** Stops permanently. Sent commands fail with an unknown outcome, and all others with {@code reason}. */
     void stop(DatastoreException reason) {
         List<Runnable> answers = new ArrayList<>();
         synchronized (lock) {
@@ -264,7 +278,7 @@ final class Proposer {
         return null;
     }
 
-    /** Without a leader commands wait for one, which says nothing about how many there are. */
+    /** Returns whether the queue is overloaded. Time spent waiting for a leader is not a sign of overload. */
     private boolean isBehind(long nowNanos) {
         Pending next = pending.firstWaiting();
         return next != null && !leaderless && next.deadlineNanos - nowNanos < timeoutNanos / WAIT_DIVISOR;
@@ -283,7 +297,7 @@ final class Proposer {
         return new DatastoreException(Kind.OUTCOME_UNKNOWN, message);
     }
 
-    /** Sends what waits, if there is room. A thread that finds another one sending leaves it to that one. */
+    /** Sends queued commands, up to the in-flight limit. Returns immediately if another thread is already sending. */
     private void send() {
         synchronized (lock) {
             if (sending) {
@@ -298,7 +312,7 @@ final class Proposer {
             }
             done = true;
         } finally {
-            if (!done) { // for want of memory: the next caller may have better luck
+            if (!done) { // probably out of memory; let the next caller try again
                 synchronized (lock) {
                     sending = false;
                 }
@@ -310,13 +324,13 @@ final class Proposer {
         try {
             replication.propose(CommandCodec.encode(entry.proposals(), entry.bytes()), entry);
         } catch (RuntimeException | Error e) {
-            // A defect, or want of memory; whether the entry left cannot be known, so nobody is told that it did not.
+            // A bug or out of memory. The entry may have been sent, so its outcome must be reported as unknown.
             log.error("proposing an entry failed", e);
             entry.unknown(new ReplicationException(ReplicationException.Kind.STOPPED, "proposing failed"));
         }
     }
 
-    /** Gathers the next entry; where there is none, gives up the right to send. */
+    /** Builds the next entry to send. If none can be sent, clears {@code sending} and returns null. */
     private @Nullable Entry next() {
         synchronized (lock) {
             if (stopped != null || leaderless || inFlight >= IN_FLIGHT_MAX || !pending.hasWaiting()) {
@@ -356,12 +370,12 @@ final class Proposer {
         return removed;
     }
 
-    /** Commands under way together. Mutable fields are guarded by the lock. */
+    /** The commands that are in flight in one log entry. Mutable fields are guarded by the proposer's lock. */
     private final class Entry implements ProposalListener, PendingCommands.Carrier {
         private final List<Pending> commands;
         private int unanswered;
-        private boolean underWay = true; // whether it takes one of the places in flight
-        private long sentTerm; // 0 while not known
+        private boolean underWay = true; // whether it counts against IN_FLIGHT_MAX
+        private long sentTerm; // 0 until known
 
         Entry(List<Pending> commands) {
             this.commands = commands;
@@ -375,7 +389,7 @@ final class Proposer {
             return proposals;
         }
 
-        /** About its length, rather too much. */
+        /** Returns the entry's approximate size in bytes, erring on the high side. */
         int bytes() {
             return commands.stream().mapToInt(command -> command.bytes).sum();
         }
@@ -396,7 +410,7 @@ final class Proposer {
             List<Runnable> answers = new ArrayList<>();
             synchronized (lock) {
                 sentTerm = term;
-                if (isOvertaken()) { // the later term's entry was applied before this news came
+                if (isOvertaken()) { // a later term's entry was applied before this callback
                     open().forEach(command -> fail(command, overtaken(), answers));
                 }
             }
@@ -427,7 +441,7 @@ final class Proposer {
         @Override
         public void unknown(ReplicationException reason) {
             synchronized (lock) {
-                land(); // its commands go on waiting for what the committed stream or their deadline says
+                land(); // its commands keep waiting until they are applied, superseded or timed out
             }
             send();
         }

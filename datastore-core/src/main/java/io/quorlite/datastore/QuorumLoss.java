@@ -7,20 +7,20 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * What is left to do when a majority of the voters is lost for good: the member whose log reaches
- * furthest becomes the only one of a new cluster. For operators; works on the directories of members that
- * do not run, and refuses those of running ones.
+ * Forces a new single-node cluster after the quorum is permanently lost, like etcd's {@code --force-new-cluster}.
+ * Choose the surviving member with the most up-to-date log. These methods work on the directories of stopped members
+ * and fail on those of running ones.
  *
- * <p>Writes that were acknowledged are in the log of a majority. If the survivor was not part of it they are lost with
- * the others; what is in its log counts, acknowledged or not.
+ * <p>Acknowledged writes are in the logs of a majority. Those that did not reach the survivor are lost. Every entry in
+ * the survivor's log takes effect, whether or not it was acknowledged.
  */
 public final class QuorumLoss {
     private QuorumLoss() {}
 
     /**
-     * Looks at a member's directory and changes nothing in it.
+     * Reads the log position and membership of a stopped member, without modifying its directory.
      *
-     * @throws IOException if it is in use, or what is in it cannot be read or is damaged
+     * @throws IOException if the directory is in use, unreadable or corrupt
      */
     public static LogPosition inspect(Path directory) throws IOException {
         try (StoppedDirectory stopped = StoppedDirectory.open(directory)) {
@@ -38,10 +38,10 @@ public final class QuorumLoss {
     }
 
     /**
-     * Whether the member's data is known to be wrong, and was not replaced before it stopped. Its log is sound; but another
-     * whose log reaches as far is the better one to go on with.
+     * Returns whether the member's data was found to have diverged and had not been replaced when the member stopped.
+     * Its log is intact, but prefer another member whose log is equally up to date.
      *
-     * @throws IOException if the directory is in use, or cannot be read
+     * @throws IOException if the directory is in use or unreadable
      */
     public static boolean isKnownWrong(Path directory) throws IOException {
         try (StoppedDirectory stopped = StoppedDirectory.open(directory)) {
@@ -50,14 +50,14 @@ public final class QuorumLoss {
     }
 
     /**
-     * Makes the member in {@code directory} the only voter of a new cluster, in which all entries of its log are
-     * committed. It is opened without initial members from now on. Members of the old cluster are refused; they join
-     * with an empty directory and a new id. The old identity stays beside the new one.
+     * Makes the member in {@code directory} the only voter of a new cluster, and treats all entries in its log as
+     * committed. From then on, open it without initial members. Members of the old cluster are rejected; they must join
+     * with an empty directory and a new id. The old identity file is kept next to the new one.
      *
-     * <p>Until the new identity is in place the directory is as it was; from then on it is of the new cluster, also if
-     * the rest is interrupted: it is done by the next call with the same id, or the next start.
+     * <p>Crash-safe: the directory is unchanged until the new identity file is in place. After that it belongs to the
+     * new cluster, and the next call with the same id, or the next start, finishes any interrupted work.
      *
-     * @throws IOException if the directory is in use, or what is in it cannot be read or is damaged
+     * @throws IOException if the directory is in use, unreadable or corrupt
      */
     public static void forceNewGroup(Path directory, long newClusterId) throws IOException {
         try (StoppedDirectory stopped = StoppedDirectory.open(directory)) {

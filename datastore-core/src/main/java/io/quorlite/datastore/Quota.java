@@ -1,12 +1,15 @@
 package io.quorlite.datastore;
 
-/** How large a member's data may grow before it refuses what makes it larger; changed while it runs. Thread-safe. */
+/** A size limit at which a member rejects writes that add data. It can be changed at run time. Thread-safe. */
 final class Quota {
-    /** A write that would take a larger part than one in so many keeps the alarm on no longer than one of that size. */
+    /**
+     * A rejected write counts as at most the quota divided by this number, so that one huge write cannot keep the alarm
+     * raised.
+     */
     private static final int WANTED_SHARE = 10;
 
     private volatile long bytes;
-    /** By a write that was refused; 0 since there is room for it. */
+    /** The growth in bytes of the largest rejected write; reset to 0 once that write would fit. */
     private volatile long wanted;
 
     Quota(long bytes) {
@@ -17,7 +20,7 @@ final class Quota {
         return bytes;
     }
 
-    /** From the next write on. */
+    /** Sets the limit, effective from the next write. */
     void set(long newBytes) {
         if (newBytes <= 0) {
             throw new IllegalArgumentException("quotaBytes must be positive: " + newBytes);
@@ -25,7 +28,7 @@ final class Quota {
         bytes = newBytes;
     }
 
-    /** Whether data of {@code inUse} bytes may grow by {@code growth}. */
+    /** Returns whether data of {@code inUse} bytes may grow by {@code growth} bytes, and records the write if not. */
     boolean takes(long inUse, long growth) {
         if (growth == 0 || inUse + growth < bytes) {
             return true;
@@ -34,7 +37,10 @@ final class Quota {
         return false;
     }
 
-    /** Whether operators are to know: who was refused a write finds the alarm, and it stays until there is room for that. */
+    /**
+     * Returns whether the quota alarm is active. After a rejected write, the alarm stays active until that write would
+     * fit.
+     */
     boolean isUsedUp(long inUse) {
         if (inUse + wanted < bytes) {
             wanted = 0;

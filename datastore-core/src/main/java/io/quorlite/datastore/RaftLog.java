@@ -11,12 +11,15 @@ import io.quorlite.replication.Replication;
 import io.quorlite.sql.SqlDatabases;
 import java.io.IOException;
 
-/** Makes the Raft log of a member from its configuration and the identity it was given at its first start. */
+/** Creates a member's Raft log from its configuration and the identity that it got at its first start. */
 final class RaftLog {
-    /** What an entry holds beside the keys and values of a request. */
+    /** The bytes allowed in an entry in addition to a request's keys and values. */
     private static final int ENTRY_OVERHEAD_BYTES = 1 << 20;
 
-    /** The log has a dozen of them at most, while no member lags. */
+    /**
+     * A segment is at most the disk size divided by this number. The log has at most a dozen segments while no member
+     * lags.
+     */
     private static final int SEGMENTS_ON_DISK = 64;
 
     private static final long SEGMENT_BYTES_LEAST = 1 << 20;
@@ -48,8 +51,8 @@ final class RaftLog {
     }
 
     /**
-     * The log is cut by the segment, after some of them: where the disk is small they
-     * must be, too, or the log alone would fill it.
+     * Returns the log segment size, reduced on a small disk. The log is compacted in whole segments, so large ones
+     * could fill the disk.
      */
     static long segmentBytes(DatastoreConfig config, long diskBytes) {
         return Math.min(config.logSegmentBytes(), Math.max(SEGMENT_BYTES_LEAST, diskBytes / SEGMENTS_ON_DISK));

@@ -1,9 +1,9 @@
 package io.quorlite.datastore;
 
-/** How fresh a read must be. */
+/** The consistency level of a read. */
 public enum ReadLevel {
-    /** Sees every write acknowledged before the read began, anywhere. Needs a leader and a majority. */
+    /** The read sees every write that any member acknowledged before it began. Requires a leader and a quorum. */
     LINEARIZABLE,
-    /** What this member has applied, which may be old. Needs nobody. */
+    /** The read sees what this member has applied, which may be stale. Requires no other member. */
     SERIALIZABLE
 }

@@ -8,16 +8,21 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Tells who asked what became of a read. Thread-safe. */
+/** Completes a read's future with its result or a mapped exception. Thread-safe. */
 final class ReadOutcomes {
     private final Consumer<Throwable> fatal;
 
-    /** @param fatal hears of what is no refusal: the database cannot be read, or what it says is damaged */
+    /**
+     * @param fatal receives unexpected errors, such as an unreadable or corrupt database
+     */
     ReadOutcomes(Consumer<Throwable> fatal) {
         this.fatal = fatal;
     }
 
-    /** Completes {@code result} with what {@code read} returns or throws, unless it returns null. */
+    /**
+     * Completes {@code result} with what {@code read} returns or throws. Leaves it incomplete if {@code read} returns
+     * null.
+     */
     <T> void complete(CompletableFuture<T> result, Supplier<? extends @Nullable T> read) {
         T value;
         try {

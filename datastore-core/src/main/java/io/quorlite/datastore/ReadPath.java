@@ -28,13 +28,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs reads, linearizable ones after a read barrier: small ones that find all they need in memory on the thread that
- * asks, others on the read pool, the small ones among them several at a time; what may take long on threads of its
- * own. Each reads from one consistent view of the database: its revision is fixed first, rows and numbers are those of
+ * Executes reads; linearizable ones first pass a read barrier.
+ *
+ * <p>A small read whose data is in memory runs on the calling thread. Other short reads run on the read pool, the small
+ * ones in batches, and long reads on a separate pool. Each read fixes its revision first and sees a consistent view at
  * that revision. Thread-safe; does not block.
  */
 final class ReadPath {
-    /** A read that looks at more keys than this is long, and waits for other long ones alone. */
+    /** A read of more keys than this counts as long and runs on the pool for long reads. */
     static final int SHORT_KEYS_MAX = 1_000;
 
     private final StoreState state;
@@ -46,8 +47,8 @@ final class ReadPath {
     private final ResultMemory results;
 
     /**
-     * @param readThreads how many {@link NodeThreads#reads} has
-     * @param fatal hears of what is no refusal: the database cannot be read, or what it says is damaged
+     * @param readThreads the size of the {@link NodeThreads#reads} pool
+     * @param fatal receives unexpected errors, such as an unreadable or corrupt database
      */
     ReadPath(
             StoreState state,
@@ -70,7 +71,11 @@ final class ReadPath {
         return range(range, level, RangeResult::sink, caller);
     }
 
-    /** @param sinks makes what takes the rows; once more where a read has to begin again */
+    /**
+     * Reads a range into a sink.
+     *
+     * @param sinks creates the sink; called again if the read has to restart
+     */
     <T> CompletableFuture<T> range(Op.Range range, ReadLevel level, Supplier<RangeSink<T>> sinks, Caller caller) {
         Function<KeySpace, T> evaluation = keys -> {
             rights(caller).requireRead(range.keys());
@@ -87,8 +92,9 @@ final class ReadPath {
     }
 
     /**
-     * To be asked for within an evaluation: the revision that is read is fixed by then, and rights are never older than what
-     * is visible. What is older than they are the caller may read, too, by its revision.
+     * Returns the caller's permissions. Call it inside an evaluation, after the read's revision is fixed, so that the
+     * permissions are at least as new as the data. Newer permissions are safe, because the caller could also read older
+     * data by revision.
      */
     private Rights rights(Caller caller) {
         return state.auth().rights(caller);
@@ -108,7 +114,7 @@ final class ReadPath {
         }
     }
 
-    /** @param txn one that cannot write */
+    /** Executes a read-only transaction. */
     CompletableFuture<TxnResult> txn(Txn txn, int operationsMax, ReadLevel level, Caller caller) {
         return validated(
                 () -> TxnValidator.validate(txn, operationsMax),
@@ -134,7 +140,7 @@ final class ReadPath {
         }
     }
 
-    /** Completes with the revision that a linearizable read finds. */
+    /** Performs a linearizable read and completes with the current revision. */
     CompletableFuture<Long> check() {
         return read(ReadLevel.LINEARIZABLE, threads::reads, state::revision);
     }
@@ -163,7 +169,10 @@ final class ReadPath {
                 () -> state.use(store -> store.read(evaluation)));
     }
 
-    /** A limit helps where it stops the scan. */
+    /**
+     * Returns whether the range is a long read. A small limit makes it short only in key order, where the limit stops
+     * the scan.
+     */
     private boolean isLong(Op.Range range) {
         boolean limited = range.limit() > 0 && range.limit() <= SHORT_KEYS_MAX && range.isNaturalOrder();
         return !limited && holdsMany(range.keys());
@@ -183,18 +192,18 @@ final class ReadPath {
         }
         try {
             Boolean many = state.useAtOnce(store -> store.holdsMoreThan(keys, SHORT_KEYS_MAX));
-            return many == null || many; // null: another database is just put in place, which takes long
+            return many == null || many; // null: the database is being replaced, which takes long
         } catch (DatastoreException closed) {
-            return false; // the read will be told
+            return false; // the read itself reports the error
         }
     }
 
     /**
-     * A read that needs neither another member nor the disk is over before another thread would have
-     * begun with it. One whose barrier is passed later goes to the pool: the thread that passes it has
-     * many to let through, and other members to hear.
+     * Runs a small read. It runs inline if it needs neither another member nor the disk, as that is faster than a
+     * thread handoff. A read that must wait for its barrier goes to the pool, because the thread that completes
+     * barriers serves many reads and Raft traffic.
      *
-     * @param newestOf the key whose newest version is wanted, if that is what it is
+     * @param newestOf the key, if the read is for the latest version of a single key; otherwise null
      */
     private <T> CompletableFuture<T> readSmall(
             ReadLevel level, @Nullable Bytes newestOf, Function<KeySpace, T> evaluation) {
@@ -214,8 +223,8 @@ final class ReadPath {
     }
 
     /**
-     * Completes on a thread of {@code pool}, which is asked for when it is
-     * needed, with what {@code read} returns there.
+     * Runs {@code read} on a thread of {@code pool}, after a read barrier if {@code level} needs one. The pool is
+     * chosen after the barrier.
      */
     private <T> CompletableFuture<T> read(ReadLevel level, Supplier<Executor> pool, Supplier<T> read) {
         CompletableFuture<T> result = new CompletableFuture<>();

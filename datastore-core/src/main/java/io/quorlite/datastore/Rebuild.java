@@ -19,41 +19,44 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives a member whose data is damaged, or known to be wrong, that of the leader. Until then it serves nobody and applies nothing, but its log goes
- * on, and it votes: both have checksums of their own, and what it acknowledges is in its log. So no quorum is the smaller
- * for it, and several members may be rebuilt at the same time.
+ * Replaces a member's corrupt or diverged database with the leader's snapshot.
  *
- * <p>The copy comes from a leader only whose hash a majority of the voters has, too; see {@link #isTrusted}. The damaged database stays until the
- * copy has proven whole; then the log begins anew behind it, as after a restart. Thread-safe.
+ * <p>Meanwhile the member serves no requests and applies no entries. It still appends to its Raft log and votes,
+ * because the log and the vote file have their own checksums and acknowledged entries are in the log. The quorum is
+ * therefore unaffected, and several members can be rebuilt at once.
+ *
+ * <p>The snapshot is accepted only from a trusted leader, normally one whose hash matches a majority of voters; see
+ * {@link #isTrusted}. The corrupt database is kept until the snapshot has been verified. The member then applies the
+ * later entries, as after a restart. Thread-safe.
  */
 final class Rebuild implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Rebuild.class);
     private static final long PAUSE_MILLIS = 1_000;
 
-    /** After a copy that was no good: the leader has to find its own damage first. */
+    /** The retry delay after receiving a corrupt snapshot, which gives the leader time to detect its own corruption. */
     private static final long BAD_COPY_PAUSE_MILLIS = 30_000;
 
     /**
-     * So many times as long as a copy took, a member that is wrong again waits for the next: where that is a defect's doing it
-     * would have the others busy for ever.
+     * How long a member that diverges again waits for the next snapshot, as a multiple of the last transfer's duration.
+     * Otherwise a bug that causes divergence would keep the other members busy forever.
      */
     private static final long REST = 9;
 
     private static final long LOOK_MILLIS = 200;
     private static final long CLOSE_MILLIS_MAX = 10_000;
 
-    /** What ends when the member stops to serve, and begins again with other data. */
+    /** The services that are suspended during a rebuild and resumed with the new database. */
     interface Service {
-        /** On any thread; does not block. */
+        /** Suspends the services. May be called on any thread; must not block. */
         void suspend(DatastoreException reason);
 
-        /** Tells the others why; on a thread of its own. */
+        /** Reports the corruption to the other members. Called on the rebuild thread. */
         void tell();
 
-        /** Nothing is applied meanwhile. */
+        /** Resumes the services on the new database. No entries are applied during this call. */
         void resume();
 
-        /** The log runs again. */
+        /** Called after replication has restarted. */
         void resumed();
     }
 
@@ -68,17 +71,17 @@ final class Rebuild implements AutoCloseable {
     private final Runnable replaced;
     private final Consumer<Throwable> fatal;
     private @Nullable Thread worker; // guarded by this
-    private final CompletableFuture<Void> atStart = new CompletableFuture<>(); // of the first time
+    private final CompletableFuture<Void> atStart = new CompletableFuture<>(); // completes with the first rebuild
     private final AtomicLong done = new AtomicLong();
     private volatile boolean closed;
-    private String obstacle = ""; // told last; the worker's, as is the next
-    private long restedNanos = System.nanoTime(); // until when one that is wrong again waits
+    private String obstacle = ""; // the last reason logged; this and restedNanos are the worker's
+    private long restedNanos = System.nanoTime(); // earliest time to repair another divergence
 
     /**
-     * @param possible whether there are others to copy from, who know how
-     * @param question asks the leader what it thinks of this member's data and of its own
-     * @param replaced runs when the database is another, and nothing is applied to it yet
-     * @param fatal hears of what this member cannot go on after
+     * @param possible whether other members exist that can send a snapshot
+     * @param question requests the leader's verdict on its own and this member's data
+     * @param replaced runs after the database was replaced, before any entry is applied to it
+     * @param fatal receives errors that must stop the member
      */
     Rebuild(
             String name,
@@ -103,7 +106,7 @@ final class Rebuild implements AutoCloseable {
         this.fatal = fatal;
     }
 
-    /** How often it was done since the start. */
+    /** Returns the number of rebuilds completed since the member started. */
     long done() {
         return done.get();
     }
@@ -114,11 +117,11 @@ final class Rebuild implements AutoCloseable {
     }
 
     /**
-     * The same for a database that was found damaged when it was opened. Blocks until it is replaced: nobody must see what
-     * stands in for it.
+     * Rebuilds a database that was found corrupt at startup. Blocks until it is replaced, so that no client sees the
+     * empty placeholder.
      *
-     * @throws CorruptDatabaseException if nobody can replace it
-     * @throws IOException if the member was stopped meanwhile; its cause says why
+     * @throws CorruptDatabaseException if no other member can replace it
+     * @throws IOException if the member was stopped meanwhile; the cause gives the reason
      */
     void await(CorruptDatabaseException damage) throws IOException {
         if (!atStart.isDone() && !begin(damage)) {
@@ -135,16 +138,16 @@ final class Rebuild implements AutoCloseable {
     }
 
     /**
-     * The database is not to be used any more. Does not block.
+     * Takes the database out of service and starts a rebuild. Does not block.
      *
-     * @return whether it will be replaced; else the member has to stop
+     * @return true if the database will be replaced; false if the member has to stop
      */
     boolean begin(CorruptDatabaseException damage) {
         DatastoreException reason;
         Thread begun;
         synchronized (this) {
             if (worker != null) {
-                return true; // told again, by whoever was at it
+                return true; // already rebuilding
             }
             if (closed || !possible.getAsBoolean()) {
                 return false;
@@ -188,13 +191,13 @@ final class Rebuild implements AutoCloseable {
                 fatal.accept(e);
             }
         } finally {
-            atStart.completeExceptionally(Refusals.stopped()); // for who still waits
+            atStart.completeExceptionally(Refusals.stopped()); // release any remaining waiter
         }
     }
 
     private void resume() {
         synchronized (this) {
-            worker = null; // from here on damage is new damage
+            worker = null; // corruption found from now on starts a new rebuild
         }
         StorePosition position = state.position();
         applied.replaced(position.appliedIndex(), position.appliedTerm());
@@ -210,7 +213,9 @@ final class Rebuild implements AutoCloseable {
         }
     }
 
-    /** Returns how long to wait before the next, if the database is not replaced by then. */
+    /**
+     * Tries once to replace the database. Returns the delay in milliseconds before the next attempt, if one is needed.
+     */
     private long attempt() throws InterruptedException {
         try {
             if (replication.status().isLeader()) {
@@ -244,8 +249,8 @@ final class Rebuild implements AutoCloseable {
     }
 
     /**
-     * Whether the leader's data may be copied. Where only two vote, and what this member was can no longer be compared, the
-     * leader is the only one that has any.
+     * Returns whether the leader's snapshot can be trusted. With at most two voters an unknown verdict suffices: this
+     * member's data can no longer be compared, so the leader has the only usable replica.
      */
     static boolean isTrusted(Verdict leader, long voters) {
         return leader == Verdict.SOUND || (leader == Verdict.UNKNOWN && voters <= 2);
@@ -276,13 +281,16 @@ final class Rebuild implements AutoCloseable {
         }
     }
 
-    /** The member ends for {@code cause}: nobody waits for other data any more. Does not block. */
+    /** Aborts the rebuild and fails its waiters because the member is stopping with {@code cause}. Does not block. */
     void stop(Throwable cause) {
         closed = true;
         atStart.completeExceptionally(cause);
     }
 
-    /** Ends what can be ended soon. An interrupt would close files under a thread that installs them. */
+    /**
+     * Stops the rebuild thread and waits a limited time for it. Does not interrupt it, which would close files in
+     * mid-installation.
+     */
     @Override
     public void close() {
         Thread running;

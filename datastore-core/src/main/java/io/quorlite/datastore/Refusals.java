@@ -11,11 +11,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 
-/** Says what the layers below refuse in the words of the library's face. Pure. */
+/** Maps the exceptions of internal layers to the public {@link DatastoreException}. Pure. */
 final class Refusals {
     private Refusals() {}
 
-    /** A read's failure, or a proposal's that is certain never to have entered a log. */
+    /** Maps the failure of a read, or of a proposal that definitely never entered a Raft log. */
     static DatastoreException ofReplication(ReplicationException e) {
         Kind kind = switch (e.kind()) {
             case NO_LEADER, NOT_LEADER -> Kind.NO_LEADER;
@@ -53,7 +53,10 @@ final class Refusals {
         return new DatastoreException(kind, message(e));
     }
 
-    /** The failure of anything below, as an answer. Whatever is not a refusal was logged where it happened. */
+    /**
+     * Maps any internal failure. Unexpected exceptions become {@code STOPPED}; they were already logged where they
+     * occurred.
+     */
     static DatastoreException of(Throwable failure) {
         Throwable cause = unwrap(failure);
         if (cause instanceof DatastoreException e) {
@@ -74,12 +77,12 @@ final class Refusals {
         return new DatastoreException(Kind.STOPPED, "the store failed: " + cause);
     }
 
-    /** The same for who may not be allowed everything: an {@link AuthException} is an answer of its own. */
+    /** Maps a failure like {@link #of}, but returns an {@link AuthException} unchanged. */
     static RuntimeException answer(Throwable failure) {
         return unwrap(failure) instanceof AuthException denied ? denied : of(failure);
     }
 
-    /** {@code future}, failing with nothing but what {@link #answer} gives, and with that itself. */
+    /** Returns a future that mirrors {@code future}, with failures mapped by {@link #answer} and not wrapped. */
     static <T> CompletableFuture<T> translated(CompletableFuture<T> future) {
         CompletableFuture<T> translated = new CompletableFuture<>();
         future.whenComplete((value, failure) -> {
@@ -122,7 +125,7 @@ final class Refusals {
         return new DatastoreException(Kind.STOPPED, "the store is closed");
     }
 
-    /** What a future failed with, without what futures wrap around it. */
+    /** Returns the cause inside any {@code CompletionException} or {@code ExecutionException} wrappers. */
     static Throwable unwrap(Throwable failure) {
         Throwable cause = failure.getCause();
         boolean wrapped = failure instanceof CompletionException || failure instanceof ExecutionException;

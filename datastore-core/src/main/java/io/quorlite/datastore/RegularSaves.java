@@ -8,14 +8,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has the database written once a second, if anything was applied. In between a small write is in the log alone, from which
- * it comes again after a crash: what small writes share is written once for all of them. Large ones do not wait for this.
+ * Flushes applied changes to the database file once per second. In between, a small write exists only in the Raft log
+ * and is replayed after a crash. Pages that several small writes share are thus written once. Large writes are flushed
+ * without this delay.
  *
- * <p>A leader whose disk is slower than its followers' may have it in their logs alone for a moment. It does not write it here
- * sooner for that: then each write would wait for the slow disk.
+ * <p>If the leader's disk is slower than its followers', a write may briefly exist only in their logs. The leader does
+ * not flush earlier for that reason, because every write would then wait for the slow disk.
  */
 final class RegularSaves {
-    /** At twenty writes a second the database writes an eighth of what it would for each alone; longer spares little more. */
+    /**
+     * The flush interval. At 20 writes per second it cuts database I/O to an eighth; a longer interval saves little
+     * more.
+     */
     static final long TICK_MILLIS = 1_000;
 
     private static final Logger log = LoggerFactory.getLogger(RegularSaves.class);
@@ -31,7 +35,7 @@ final class RegularSaves {
         this.fatal = fatal;
     }
 
-    /** Does not block. */
+    /** Schedules a flush if there are unsaved changes. Does not block. */
     void tick() {
         if (!state.isUnsaved() || !waiting.compareAndSet(false, true)) {
             return;

@@ -6,9 +6,11 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Tasks that are due every so often, all on one thread and on the same wake-ups: an idle member sleeps in between. Not thread-safe. */
+/**
+ * Runs periodic tasks on one thread with shared wake-ups, so that an idle member sleeps in between. Not thread-safe.
+ */
 final class RegularTasks {
-    /** The shortest period, of which all others are multiples. */
+    /** The shortest period. All other periods must be multiples of it. */
     static final long TICK_MILLIS = 100;
 
     private record Task(long everyTicks, Runnable work) {}
@@ -17,12 +19,14 @@ final class RegularTasks {
     private final List<Task> tasks = new ArrayList<>();
     private long ticks;
 
-    /** @param runner runs a task; it may not throw, or the timer forgets all of them */
+    /**
+     * @param runner runs a task; it must not throw, or the timer cancels all tasks
+     */
     RegularTasks(Consumer<Runnable> runner) {
         this.runner = runner;
     }
 
-    /** For the first time after so many milliseconds, and then again and again. Before {@link #start}. */
+    /** Registers a task that runs every {@code millis} ms, starting after one period. Call it before {@link #start}. */
     void every(long millis, Runnable work) {
         if (millis <= 0 || millis % TICK_MILLIS != 0) {
             throw new IllegalArgumentException(millis + " ms are no multiple of " + TICK_MILLIS);

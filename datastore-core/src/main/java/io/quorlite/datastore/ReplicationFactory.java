@@ -5,8 +5,8 @@ import io.quorlite.directory.MemberIdentity;
 import io.quorlite.replication.Replication;
 import java.io.IOException;
 
-/** Makes the log that a member runs on; for tests, another one. */
+/** Creates a member's replicated log. Tests substitute their own implementation. */
 interface ReplicationFactory {
-    /** The log of this member, not yet started. */
+    /** Returns this member's replicated log, not yet started. */
     Replication create(DatastoreConfig config, MemberIdentity identity, DataDirectory directory) throws IOException;
 }

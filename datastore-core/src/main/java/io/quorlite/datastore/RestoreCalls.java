@@ -35,14 +35,15 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Restores the whole cluster while it runs: sends a backup through the log in pieces, which all members keep beside
- * their data, and then has all load it at the same place in the log. Blocks. Thread-safe; one restore at a time.
+ * Restores a running cluster. It replicates the backup through the Raft log in chunks, which each member stages next to
+ * its data, and then has all members load it at the same log index. Methods block. Thread-safe; one restore runs at a
+ * time.
  */
 final class RestoreCalls {
-    /** A piece is an entry of the log; others find their place between two. */
+    /** The size of a chunk. Each chunk is one log entry, so other writes can proceed between chunks. */
     static final int PIECE_BYTES = 768 << 10;
 
-    /** How long members have to say whether they can. */
+    /** How long members have to confirm that they can load the backup. */
     static final Duration ANSWER_MAX = Duration.ofSeconds(5);
 
     private static final long PAUSE_MILLIS = 20;
@@ -60,8 +61,8 @@ final class RestoreCalls {
     private final ReentrantLock underWay = new ReentrantLock();
 
     /**
-     * @param staging for files that are made on the way
-     * @param room says what keeps the data from growing by so many bytes, if it is the disks; null for nothing
+     * @param staging the directory for temporary files
+     * @param room returns the error if disk space is too low to add the given number of bytes, or else null
      */
     RestoreCalls(
             Path staging,
@@ -83,7 +84,7 @@ final class RestoreCalls {
         this.room = room;
     }
 
-    /** @see Datastore#restoreCluster */
+    /** Implements {@link Datastore#restoreCluster}. */
     long restore(Path file, RestoreOptions options, LongConsumer sent) throws IOException {
         if (!underWay.tryLock()) {
             throw new DatastoreException(Kind.OVERLOADED, "another restore is under way here");
@@ -93,7 +94,8 @@ final class RestoreCalls {
             if (!EtcdSnapshot.isOne(file)) {
                 return restoreBackup(file, options, sent);
             }
-            // Now, as the backup made of it takes about as much here before anybody is asked about that.
+            // Check first: converting the etcd snapshot takes about its size in local disk space, before the regular
+            // check runs.
             require(plan(new BackupFacts(0, 1, Files.size(file), StoreFile.SCHEMA), 0), options);
             Files.deleteIfExists(converted);
             var unused = EtcdSnapshot.toBackup(file, converted);
@@ -131,18 +133,18 @@ final class RestoreCalls {
             long revision = firstRevision(backup, reads.check().join(), options.bumpRevision());
             loading = true;
             boolean taken = steps.load(new RestoreStep.Load(id, staged.hash(), revision));
-            require(taken || state.revision() >= revision); // the same
+            require(taken || state.revision() >= revision); // an attempt with a lost response may have been applied
             return revision;
         } catch (CompletionException e) {
             throw Refusals.of(e);
         } finally {
             if (!loading) {
-                var unused = proposer.propose(new RestoreStep.Drop(id)); // or the leader does, after a while
+                var unused = proposer.propose(new RestoreStep.Drop(id)); // if this is lost, the leader drops it later
             }
         }
     }
 
-    /** @see Datastore#planRestore */
+    /** Implements {@link Datastore#planRestore}. */
     RestorePlan plan(BackupFacts backup, long bump) {
         List<String> silent = new ArrayList<>();
         List<String> obstacles = new ArrayList<>();
@@ -211,7 +213,7 @@ final class RestoreCalls {
             long end = System.nanoTime() + ANSWER_MAX.toNanos();
             while (true) {
                 Map<Long, String> answers = members.answers(question);
-                overtaken = !members.isAsked(question); // after that: else they might be what another call left of them
+                overtaken = !members.isAsked(question); // check after reading: a newer request may have cleared them
                 if (overtaken) {
                     throw new DatastoreException(
                             Kind.OVERLOADED, "another member asks at the moment whether all can restore");
@@ -238,9 +240,10 @@ final class RestoreCalls {
                 Bytes piece = pieces.next();
                 RestoreStep step = new RestoreStep.Piece(id, staged.staged(), piece);
                 staged = staged.with(piece);
-                require(steps.take(step) || staged.equals(state.staging())); // one that was lost may have come
+                // an attempt with a lost response may have been applied
+                require(steps.take(step) || staged.equals(state.staging()));
                 sent.accept(staged.staged());
-                // As long again for all others.
+                // Pause for as long as the chunk took, to leave capacity for other writes.
                 long took = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begunNanos);
                 RestoreProposals.pause(Math.min(took, PAUSE_MILLIS_MAX));
             }
@@ -248,7 +251,7 @@ final class RestoreCalls {
         }
     }
 
-    /** Members said that they have room; clients may have used it since. */
+    /** Rechecks the disk space, which clients may have used up since the members confirmed it. */
     private void requireRoom() {
         DatastoreException refusal = room.apply(PIECE_BYTES);
         if (refusal != null) {

@@ -12,14 +12,17 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
- * Proposes the steps of a restore, each until it is known to have come. One that came without being seen does nothing when
- * it comes again. Blocks. Thread-safe.
+ * Proposes the steps of a restore, retrying each until it is known to be applied. A duplicate step is a no-op. Methods
+ * block. Thread-safe.
  */
 final class RestoreProposals {
-    /** How long a piece may wait for a leader. */
+    /** How long a chunk is retried, for example while there is no leader. */
     private static final Duration PIECE_MAX = Duration.ofSeconds(60);
 
-    /** Loading takes a while, in which nothing else is applied; after that nobody knows. */
+    /**
+     * How long the load step is retried before its outcome counts as unknown. Loading is slow and blocks all other
+     * entries.
+     */
     private static final Duration LOAD_MAX = Duration.ofMinutes(10);
 
     private static final long PAUSE_MILLIS = 20;
@@ -30,21 +33,28 @@ final class RestoreProposals {
     private final Function<RestoreStep, CompletableFuture<Outcome>> log;
     private final LongSupplier nanoClock;
 
-    /** @param log takes a step, and tells what applying it gave */
+    /**
+     * @param log proposes a step and completes with the outcome of applying it
+     */
     RestoreProposals(Function<RestoreStep, CompletableFuture<Outcome>> log, LongSupplier nanoClock) {
         this.log = log;
         this.nanoClock = nanoClock;
     }
 
-    /** @return whether the step followed on the one before */
+    /**
+     * Proposes a step and waits until it is applied.
+     *
+     * @return whether the step was accepted as the successor of the previous one
+     */
     boolean take(RestoreStep step) {
         return take(step, PIECE_MAX);
     }
 
     /**
-     * The same for the last step. However the last attempt ended, an earlier one may have come.
+     * Proposes the final load step and returns whether it was accepted.
      *
-     * @throws DatastoreException of {@link Kind#OUTCOME_UNKNOWN}, and no other
+     * @throws DatastoreException always of kind {@link Kind#OUTCOME_UNKNOWN}, because an earlier attempt may have been
+     *     applied
      */
     boolean load(RestoreStep.Load load) {
         try {

@@ -8,21 +8,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the whole history every now and then, a little each second, so that a row which has rotted on the disk is found
- * while others still have it. What the machine has in memory is read from there. Runs on the maintenance thread.
+ * Verifies the checksums of the whole history in the background, a little each second, so that a row corrupted on disk
+ * is found while other members still have it. Pages in the OS cache are read from there. Runs on the maintenance
+ * thread.
  */
 final class Scrub {
     static final long TICK_MILLIS = 1_000;
 
-    /** Between two rounds: an hour. */
+    /** The pause between two full passes: one hour. */
     static final int REST_TICKS = 3_600;
 
-    /** A few milliseconds' work; 8 GiB take two or three hours. */
+    /** The maximum rows per slice, which take a few milliseconds. A pass over 8 GiB takes two to three hours. */
     private static final int ROWS_MAX = 4_000;
 
     private static final long BYTES_MAX = 1 << 20;
 
-    /** After so many writes since the last look, a slice is smaller. */
+    /** If more revisions than this were written since the last slice, the next slice is smaller. */
     private static final long BUSY_REVISIONS = 100;
 
     private static final int BUSY_SHARE = 4;
@@ -32,25 +33,27 @@ final class Scrub {
     private final StoreState state;
     private final Executor maintenance;
     private final Consumer<Throwable> fatal;
-    private final AtomicInteger rest = new AtomicInteger(); // ticks left
-    private long next; // all the maintenance thread's
+    private final AtomicInteger rest = new AtomicInteger(); // ticks until the next pass
+    private long next; // this and revisionSeen are used only by the maintenance thread
     private long revisionSeen;
 
-    /** @param fatal hears of what is damaged */
+    /**
+     * @param fatal receives any corruption or other error that the scrub finds
+     */
     Scrub(StoreState state, Executor maintenance, Consumer<Throwable> fatal) {
         this.state = state;
         this.maintenance = maintenance;
         this.fatal = fatal;
     }
 
-    /** Every {@link #TICK_MILLIS}. */
+    /** Schedules the next slice, unless pausing between passes. Call it every {@link #TICK_MILLIS}. */
     void tick() {
         if (rest.getAndUpdate(left -> Math.max(0, left - 1)) == 0) {
             look();
         }
     }
 
-    /** Reads on, or begins anew, without a rest. */
+    /** Schedules the next slice immediately, starting a new pass if the last one is complete. */
     void look() {
         try {
             maintenance.execute(this::slice);
@@ -64,7 +67,7 @@ final class Scrub {
         int share = revision - revisionSeen > BUSY_REVISIONS ? BUSY_SHARE : 1;
         revisionSeen = revision;
         long from = next;
-        next = 0; // damage does not keep the rest from being looked at for ever: the next round begins anew
+        next = 0; // if verify throws, the next pass restarts instead of retrying this slice forever
         try {
             next = state.use(store -> store.verify(from, ROWS_MAX / share, BYTES_MAX / share));
             if (next == 0) {
@@ -73,7 +76,7 @@ final class Scrub {
         } catch (DatastoreException outOfService) {
             log.debug("not looking: {}", outOfService.getMessage());
         } catch (RuntimeException | Error e) {
-            rest.set(REST_TICKS); // an only member goes on with it
+            rest.set(REST_TICKS); // a single-node cluster keeps running despite the corruption
             fatal.accept(e);
         }
     }

@@ -16,14 +16,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Backups on their way to receivers that may be slow: files without a name, which are gone with their channels.
- * Thread-safe.
+ * Tracks backups that are being downloaded, possibly slowly. The files are unlinked, so closing a channel frees its
+ * space. Thread-safe.
  */
 final class SentBackups {
-    /** Each takes its room on the disk until it is sent. */
+    /** The limit on concurrent downloads, each of which occupies disk space until it finishes. */
     private static final int AT_ONCE_MAX = 2;
 
-    /** Who takes less, and has had {@link #GRACE_SECONDS}, would hold the room for days. */
+    /**
+     * The minimum download rate, on top of {@link #GRACE_SECONDS}. A slower client could hold the disk space for days.
+     */
     static final long BYTES_PER_SECOND_MIN = 256 << 10;
 
     static final long GRACE_SECONDS = 600;
@@ -32,18 +34,20 @@ final class SentBackups {
 
     private final Path staging;
     private final LongSupplier nanoClock;
-    private final List<Sent> sent = new ArrayList<>(); // guarded by this; closed by who sends them
+    private final List<Sent> sent = new ArrayList<>(); // guarded by this; senders close the channels
     private int making; // guarded by this
 
     private record Sent(FileChannel file, long endNanos) {}
 
-    /** @param staging on the member's disk; what a crash leaves there is cleaned at its start */
+    /**
+     * @param staging a directory on the member's disk, which is cleaned at startup
+     */
     SentBackups(Path staging, LongSupplier nanoClock) {
         this.staging = staging;
         this.nanoClock = nanoClock;
     }
 
-    /** Writes a backup to a file that does not exist. */
+    /** Writes a backup to a new file. */
     @FunctionalInterface
     interface Content {
         void write(Path file) throws IOException;
@@ -66,7 +70,7 @@ final class SentBackups {
         }
     }
 
-    /** Closes the files of those who take too long. */
+    /** Closes the files of downloads that have exceeded their deadline. */
     void look() {
         for (Sent late : takeLate()) {
             log.warn("a backup was taken at less than {} bytes a second, and is given up", BYTES_PER_SECOND_MIN);

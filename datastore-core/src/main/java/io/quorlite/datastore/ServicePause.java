@@ -6,7 +6,10 @@ import io.quorlite.watch.WatchHub;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
-/** What a member does beside its log, ended while its database is being replaced, and begun again with the new one. */
+/**
+ * Suspends a member's services other than replication while its database is being replaced, and resumes them on the new
+ * database.
+ */
 record ServicePause(
         StoreState state,
         Proposer proposer,
@@ -21,8 +24,8 @@ record ServicePause(
         implements Rebuild.Service {
     @Override
     public void suspend(DatastoreException reason) {
-        proposer.streamInterrupted(); // what comes of it does not show here
-        leases.demote(); // so that nobody hears of old leases: another will lead in a moment
+        proposer.streamInterrupted(); // the outcomes of sent commands will not be seen here
+        leases.demote(); // stop reporting stale leases; leadership is about to be transferred
         roles.demote();
         hub.fail(reason);
     }
@@ -34,7 +37,7 @@ record ServicePause(
 
     @Override
     public void resume() {
-        proposer.streamInterrupted(); // again: what was sent since the pause may be in the copy, too
+        proposer.streamInterrupted(); // again: commands sent since suspend() may be in the snapshot too
         hub.revive(state.revision());
         try {
             sql.begin();

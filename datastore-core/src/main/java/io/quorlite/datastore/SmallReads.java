@@ -14,14 +14,17 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads of one key, or of a number, that could not be answered by the thread that asked: those that came meanwhile are
- * answered together, so that rows which are not in memory are fetched by one query for many. Nobody waits for company:
- * a read that comes alone is answered alone. Thread-safe; does not block.
+ * Batches the single-key and count reads that could not be served on the calling thread, so that one query fetches the
+ * uncached rows of many reads. No read is delayed to form a batch. Thread-safe; does not block.
  */
 final class SmallReads {
     private static final int TOGETHER_MAX = 64;
 
-    /** @param key whose newest version is wanted; null where it is not known, or another is */
+    /**
+     * A queued read.
+     *
+     * @param key the key to prefetch, if the read is for its latest version; otherwise null
+     */
     private record Waiting<T>(@Nullable Bytes key, Function<KeySpace, T> evaluation, CompletableFuture<T> result) {}
 
     private final StoreState state;
@@ -32,7 +35,9 @@ final class SmallReads {
     private final AtomicInteger waiting = new AtomicInteger();
     private final AtomicInteger workers = new AtomicInteger();
 
-    /** @param workersMax how many threads of {@code pool} answer at the same time, where there is enough to do */
+    /**
+     * @param workersMax the maximum number of {@code pool} threads that serve these reads concurrently
+     */
     SmallReads(StoreState state, Executor pool, int workersMax, ReadOutcomes outcomes) {
         this.state = state;
         this.pool = pool;
@@ -40,7 +45,7 @@ final class SmallReads {
         this.outcomes = outcomes;
     }
 
-    /** Completes {@code result} on a thread of the pool. */
+    /** Queues a read. A pool thread completes {@code result}. */
     <T> void add(@Nullable Bytes key, Function<KeySpace, T> evaluation, CompletableFuture<T> result) {
         if (waiting.incrementAndGet() > NodeThreads.WAITING_READS_MAX) {
             waiting.decrementAndGet();
@@ -51,7 +56,9 @@ final class SmallReads {
         beginWorker();
     }
 
-    /** One worker is enough until more is waiting than it takes at once. */
+    /**
+     * Starts a worker if none is running, or if more reads are queued than the running workers take in one batch each.
+     */
     private void beginWorker() {
         int now = workers.get();
         while (now == 0 || (now < workersMax && waiting.get() > now * TOGETHER_MAX)) {
@@ -82,7 +89,7 @@ final class SmallReads {
             batch.clear();
         }
         workers.decrementAndGet();
-        if (!queue.isEmpty()) { // it came after the last look, when this worker still counted
+        if (!queue.isEmpty()) { // a read arrived after the last poll, while this worker still counted as running
             beginWorker();
         }
     }
@@ -107,14 +114,17 @@ final class SmallReads {
             batch.forEach(this::tryInMemory);
             batch.removeIf(one -> one.result().isDone());
         }
-        batch.forEach(this::read); // one that came alone, and what is too large for memory
+        batch.forEach(this::read); // an unbatched read, or rows too large for the cache
     }
 
     private <T> void tryInMemory(Waiting<T> one) {
         outcomes.complete(one.result(), () -> state.useAtOnce(store -> store.readInMemory(one.evaluation())));
     }
 
-    /** What it fetches the reads behind it find in memory. Whether it failed they find out themselves. */
+    /**
+     * Loads the batch's rows into the cache. A failure is not passed on: the individual reads then encounter it
+     * themselves.
+     */
     private void prefetch(List<Waiting<?>> batch) {
         List<Bytes> keys = new ArrayList<>(batch.size());
         for (Waiting<?> one : batch) {

@@ -8,23 +8,28 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.function.LongSupplier;
 
-/** SQL databases as ordinary files of SQLite's, to be taken elsewhere. Blocks. Thread-safe. */
+/** Exports SQL databases as standard SQLite files. Methods block. Thread-safe. */
 final class SqlFiles {
     private final DiskSpace disk;
     private final SentBackups sent;
 
-    /** @param staging on the member's disk; what a crash leaves there is cleaned at its start */
+    /**
+     * @param staging a directory on the member's disk, which is cleaned at startup
+     */
     SqlFiles(DiskSpace disk, Path staging, LongSupplier nanoClock) {
         this.disk = disk;
         this.sent = new SentBackups(staging, nanoClock);
     }
 
-    /** A file to be sent, which has no name and is gone with its channel. */
+    /**
+     * Exports the database to an unlinked temporary file and opens it for download. Closing the channel frees its
+     * space.
+     */
     FileChannel open(SqlDatabase database) throws IOException {
         return sent.open(file -> write(database, file));
     }
 
-    /** @param file does not exist */
+    /** Exports the database to {@code file}, which must not exist. */
     void write(SqlDatabase database, Path file) throws IOException {
         long bytes = database.bytes();
         if (!disk.canLend(bytes)) {
@@ -34,7 +39,7 @@ final class SqlFiles {
         database.exportTo(file);
     }
 
-    /** Takes the room back from those who do not take their file. To be called now and then. */
+    /** Reclaims the disk space of downloads that take too long. Call it periodically. */
     void look() {
         sent.look();
     }

@@ -8,14 +8,14 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
- * The SQL databases of a member.
+ * The components for a member's SQL databases.
  *
- * @param replicas has them follow the log
- * @param databases for clients here
- * @param leaderSessions of clients elsewhere
- * @param files that are taken elsewhere
- * @param copies of them and the keys together
- * @param rebuild of those that cannot go on
+ * @param replicas applies the Raft log to the databases
+ * @param databases the API for this member's clients
+ * @param leaderSessions the sessions of other members' clients
+ * @param files exports databases as SQLite files
+ * @param copies creates and installs snapshots of the SQL databases together with the keys
+ * @param rebuild repairs corrupt, diverged or paused databases
  */
 record SqlParts(
         SqlReplicas replicas,
@@ -24,7 +24,7 @@ record SqlParts(
         SqlFiles files,
         StoreCopies copies,
         SqlRebuild rebuild) {
-    /** How long a statement may run that changes a database: the other members take as long for it. */
+    /** The time limit for a write statement. Every other member needs as long to apply it. */
     private static final Duration STATEMENT_MAX = Duration.ofSeconds(30);
 
     static SqlParts of(

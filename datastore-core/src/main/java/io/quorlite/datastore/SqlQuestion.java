@@ -3,14 +3,14 @@ package io.quorlite.datastore;
 import java.nio.ByteBuffer;
 
 /**
- * What a member says to its leader for a client that works with an SQL database, and the binary form; numbers are big-endian.
+ * An SQL client's message that a member forwards to the leader, and its wire format (big-endian).
  *
  * <pre>
- * question  version:1 = 4 | member id:8 | a message of {@link io.quorlite.jdbc.remote}
- * answer    the reply to it
+ * request   version:1 = 4 | member id:8 | a message of {@link io.quorlite.jdbc.remote}
+ * response  the reply to that message
  * </pre>
  */
-@SuppressWarnings("ArrayRecordComponent") // handed over; compared nowhere
+@SuppressWarnings("ArrayRecordComponent") // ownership is transferred; never compared
 record SqlQuestion(long memberId, byte[] message) {
     private static final byte VERSION = 4; // 1 is a LeaderQuestion, 2 a MemberOrder, 3 a HashQuestion
     private static final int HEAD_BYTES = 1 + Long.BYTES;

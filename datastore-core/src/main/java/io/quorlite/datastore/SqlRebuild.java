@@ -28,9 +28,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives a member the leader's copy of an SQL database that is damaged here, lacks something or differs, while keys and all other
- * databases are served. One that the disk had no room for goes on when there is more. A leader that has such a one hands over first.
- * Thread-safe.
+ * Replaces a corrupt, incomplete or diverged SQL database with the leader's snapshot, while the keys and all other
+ * databases stay available. Also resumes a database that was paused for lack of disk space. A leader with such a
+ * database first transfers leadership. Thread-safe.
  */
 final class SqlRebuild implements AutoCloseable {
     static final long TICK_MILLIS = 1_000;
@@ -38,7 +38,10 @@ final class SqlRebuild implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(SqlRebuild.class);
     private static final long LOOK_MILLIS = 200;
 
-    /** Whoever leads next may need a copy, too: all else must not suffer from that. */
+    /**
+     * The minimum time between leadership transfers. The next leader may need a snapshot too, and must not cause
+     * constant transfers.
+     */
     private static final long HANDOVER_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     private final String name;
@@ -51,10 +54,13 @@ final class SqlRebuild implements AutoCloseable {
     private final AtomicBoolean underWay = new AtomicBoolean();
     private final AtomicLong done = new AtomicLong();
     private volatile boolean closed;
-    private long handedOverNanos = System.nanoTime() - HANDOVER_NANOS; // this and the next are of who is at it
-    private String obstacle = ""; // told last
+    // this and obstacle are used only by the running attempt
+    private long handedOverNanos = System.nanoTime() - HANDOVER_NANOS;
+    private String obstacle = ""; // the last reason logged
 
-    /** @param threads run what takes long */
+    /**
+     * @param threads runs the slow repair attempts
+     */
     SqlRebuild(
             String name,
             StoreState state,
@@ -72,15 +78,18 @@ final class SqlRebuild implements AutoCloseable {
         this.threads = threads;
     }
 
-    /** How many databases were given a copy since the start. */
+    /** Returns the number of databases replaced by a snapshot since the member started. */
     long done() {
         return done.get();
     }
 
-    /** Every {@link #TICK_MILLIS}. Does not block. */
+    /**
+     * Advances divergence votes and starts a repair if one is needed. Call it every {@link #TICK_MILLIS}. Does not
+     * block.
+     */
     void tick() {
         if (state.outOfService() != null) {
-            return; // a copy of everything comes
+            return; // a full snapshot will replace all databases
         }
         results.look();
         boolean due =
@@ -89,7 +98,7 @@ final class SqlRebuild implements AutoCloseable {
             try {
                 threads.execute(this::run);
             } catch (RejectedExecutionException e) {
-                underWay.set(false); // it is closing
+                underWay.set(false); // the member is closing
             }
         }
     }
@@ -116,7 +125,8 @@ final class SqlRebuild implements AutoCloseable {
         }
         boolean refusing = takeUp(wanted)
                 || !wanted.isEmpty()
-                || !databases.needingCopies().isEmpty(); // also while a vote is open: a voter may be away for long
+                // also during an open vote, which can last long if a voter is down
+                || !databases.needingCopies().isEmpty();
         if (refusing && replication.canFetchDatabase() && replication.status().isLeader()) {
             handOver();
             return;
@@ -133,7 +143,10 @@ final class SqlRebuild implements AutoCloseable {
         await(replication.fetchDatabase(applied.get(), copy -> install(copy, wanted)));
     }
 
-    /** Whether a database needs no copy, or nobody knows yet. */
+    /**
+     * Returns true if the database needs no snapshot, or the divergence vote is still open. Resumes the database if it
+     * won the vote.
+     */
     private boolean goesOn(long id) throws IOException {
         SqlDatabase database = databases.get(id);
         ResultDifference difference = database == null ? null : database.difference();
@@ -145,8 +158,8 @@ final class SqlRebuild implements AutoCloseable {
             return verdict == Verdict.OPEN;
         }
         if (!database.keepsUndone()) {
-            // Whoever leads next got the same, or refuses copies by then: the leader that was wrong may not know it
-            // yet.
+            // Wait for a new term, because the diverged leader may not know yet that it lost the vote. The next leader
+            // either has the majority's result or refuses to send snapshots.
             return replication.status().term() <= difference.term();
         }
         log.warn(
@@ -159,10 +172,10 @@ final class SqlRebuild implements AutoCloseable {
     }
 
     /**
-     * Has databases go on that lacked room, where there is more now.
+     * Resumes the databases that were paused for lack of disk space, if space is available again.
      *
-     * @param wanted gets those that have let go of what came meanwhile
-     * @return whether some lack room
+     * @param wanted receives the ids of databases that discarded their unapplied commit groups and so need a snapshot
+     * @return whether any database still lacks space
      */
     private boolean takeUp(Set<Long> wanted) throws IOException {
         boolean roomless = false;
@@ -180,7 +193,10 @@ final class SqlRebuild implements AutoCloseable {
         return roomless;
     }
 
-    /** Each leads in its turn: two that lack something could else hand over to each other for ever, past a third that is whole. */
+    /**
+     * Transfers leadership round-robin. Otherwise two members with incomplete replicas could alternate forever and skip
+     * an intact third.
+     */
     private void handOver() throws InterruptedException, ExecutionException {
         if (System.nanoTime() - handedOverNanos < HANDOVER_NANOS) {
             return;
@@ -193,7 +209,7 @@ final class SqlRebuild implements AutoCloseable {
                 await(replication.transferLeadership(next));
                 return;
             } catch (ExecutionException e) {
-                refusal = e; // it does not answer, maybe
+                refusal = e; // possibly unreachable; try the next
             }
         }
         if (refusal != null) {
@@ -201,7 +217,7 @@ final class SqlRebuild implements AutoCloseable {
         }
     }
 
-    /** The other voters by id, from the one behind {@code self} on. */
+    /** Returns the other voters' ids in ascending order, starting after {@code self} and wrapping around. */
     private static List<Long> successors(long self, List<Member> members) {
         return members.stream()
                 .filter(member -> !member.learner() && member.id() != self)
@@ -216,7 +232,7 @@ final class SqlRebuild implements AutoCloseable {
         for (long id : wanted) {
             String part = Long.toHexString(id);
             if (!bundle.names().contains(part)) {
-                continue; // it was dropped meanwhile
+                continue; // dropped meanwhile
             }
             Path coming = databases.coming(id);
             try {
@@ -252,7 +268,7 @@ final class SqlRebuild implements AutoCloseable {
         }
     }
 
-    /** Nobody waits for a copy any more. */
+    /** Stops waiting for snapshots. */
     @Override
     public void close() {
         closed = true;

@@ -9,17 +9,19 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 
 /**
- * Has the SQL databases follow the log, behind the key-value store: its file says which there are, and how many rounds each has
- * had. Where one has fewer at the start, the log brings them again. Costs nothing where there is none.
+ * Applies the Raft log to the SQL databases, after the key-value store. The key-value store records which databases
+ * exist and how many commit groups each must have. If a database has fewer at startup, the log is replayed to it. Has
+ * no cost if there are no databases.
  *
- * <p>For the apply thread, but for {@link #completeIndex}, {@link #awaitDone}, {@link #closing}, {@link #persist}, {@link #closeIdle} and {@link #stop}.
+ * <p>Used only by the apply thread, except for {@link #completeIndex}, {@link #awaitDone}, {@link #closing},
+ * {@link #persist}, {@link #closeIdle} and {@link #stop}.
  */
 final class SqlReplicas implements AutoCloseable {
     private static final long WHOLE = Long.MAX_VALUE;
 
     private final StoreState state;
     private final SqlDatabases databases;
-    private long stored; // the key-value store's index when the log began
+    private long stored; // the key-value store's applied index at begin()
     private volatile long complete = WHOLE;
     private boolean swept;
 
@@ -28,10 +30,10 @@ final class SqlReplicas implements AutoCloseable {
         this.databases = databases;
     }
 
-    /** Before the log begins, for the first time or again. */
+    /** Opens the databases and determines the index to replay from. Call it before replication starts or restarts. */
     void begin() throws IOException {
         if (state.isDamaged()) {
-            return; // what stands in for the key-value store names no database; it begins with the copy
+            return; // the placeholder store lists no databases; called again after the snapshot
         }
         swept = false;
         stored = state.position().appliedIndex();
@@ -39,19 +41,22 @@ final class SqlReplicas implements AutoCloseable {
         complete = index < stored ? index : WHOLE;
     }
 
-    /** Up to where no database lacks anything; above all indexes where that is so for what the key-value store has. */
+    /**
+     * Returns the index up to which all databases have all entries, or {@code Long.MAX_VALUE} if none is behind the
+     * key-value store.
+     */
     long completeIndex() {
         return complete;
     }
 
-    /** The log has nothing up to {@code index} any more. */
+    /** Notes that the Raft log is compacted up to {@code index}, so those entries cannot be replayed. */
     void logBegins(long index) {
         if (index > complete) {
             reached(index);
         }
     }
 
-    /** An entry that the key-value store has already. */
+    /** Replays to the SQL databases an entry that the key-value store has already applied. */
     void again(CommittedEntry entry) {
         if (entry.index() <= complete) {
             return;
@@ -78,17 +83,17 @@ final class SqlReplicas implements AutoCloseable {
         }
     }
 
-    /** The key-value store has these entries now. */
+    /** Passes a batch that the key-value store has just applied on to the SQL databases. */
     void applied(ApplyBatch batch) {
         if (complete != WHOLE) {
-            reached(stored); // nothing came in between
+            reached(stored); // no more entries will be replayed
         }
         for (ApplyBatch.Round each : batch.rounds()) {
             databases.apply(each.round(), each.bytes(), each.index(), each.term());
         }
         if (batch.changesDatabases()) {
             try {
-                state.save(); // a file that the key-value store knows of is not deleted before it has forgotten it
+                state.save(); // persist the drop in the key-value store before deleting the file
                 databases.settle(state.sqlRounds().keySet());
             } catch (IOException e) {
                 throw new UncheckedIOException("making or dropping an SQL database", e);
@@ -109,15 +114,17 @@ final class SqlReplicas implements AutoCloseable {
         }
     }
 
-    /** Another member's key-value store has taken the place of this one's. */
+    /** Reopens the databases after the key-value store was replaced by a snapshot or backup. */
     void replaced() throws IOException {
         begin();
         if (complete != WHOLE) {
-            reached(stored); // the log does not bring what the copy jumped over
+            reached(stored); // entries covered by the snapshot are not replayed
         }
     }
 
-    /** Other data is about to take the place of all there is: what was given to the databases is done, and they are closed. */
+    /**
+     * Lets the databases finish their queued commit groups and closes them, because all data is about to be replaced.
+     */
     void finish() {
         databases.finish();
     }
@@ -130,27 +137,27 @@ final class SqlReplicas implements AutoCloseable {
         databases.leadershipLost();
     }
 
-    /** Waits until the databases have done what the log had at {@code index}, or never will. */
+    /** Waits until the databases have applied the log up to {@code index}, or can no longer do so. */
     void awaitDone(long index) {
         databases.awaitDone(index);
     }
 
-    /** The member is about to close: nobody waits for the databases any more. */
+    /** Releases all threads that wait for the databases, because the member is about to close. */
     void closing() {
         databases.closing();
     }
 
-    /** Makes durable what is applied; returns the index up to which no database needs the log. */
+    /** Makes the applied data durable, and returns the index up to which no database needs the log. */
     long persist() throws IOException {
         return databases.persist();
     }
 
-    /** Lets files go that nobody uses. */
+    /** Closes the files of idle databases. */
     void closeIdle() {
         databases.closeIdle();
     }
 
-    /** Nothing is written any more behind what is under way. */
+    /** Stops all writes after those in progress. */
     void stop() {
         databases.stop();
     }

@@ -11,9 +11,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An empty database that is open while a member's own is damaged or wrong. Only the position is that of its own.
+ * An empty placeholder database that is open while the member's real database is corrupt or diverged. Only the log
+ * position is taken from the real one.
  *
- * @param own the file of the member's
+ * @param own the real database's file
  */
 record StandIn(Path own) {
     Path file() {
@@ -27,11 +28,11 @@ record StandIn(Path own) {
     }
 
     /**
-     * How far the member's own is; null where nobody can say.
+     * Returns the real database's position, or null if it cannot be determined.
      *
-     * @param outvoted whether it is only wrong, with all its checksums right: then it can be opened where its file cannot be looked
-     *     at, for want of room or of hard links
-     * @param damage is given what else goes wrong
+     * @param outvoted whether the database has diverged but has valid checksums. It can then be opened as a fallback if
+     *     its file cannot be inspected for lack of disk space or hard links
+     * @param damage receives any further error as a suppressed exception
      */
     @Nullable StorePosition ownPosition(Store.Factory stores, boolean outvoted, CorruptDatabaseException damage) {
         try {
@@ -44,7 +45,7 @@ record StandIn(Path own) {
     }
 
     private StorePosition opened(Store.Factory stores) throws IOException {
-        Store store = stores.open(own, 1, failure -> {}); // what fails on its threads meanwhile changes nothing here
+        Store store = stores.open(own, 1, failure -> {}); // background failures are irrelevant here
         try {
             return store.position();
         } finally {

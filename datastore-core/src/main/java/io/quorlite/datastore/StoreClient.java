@@ -16,9 +16,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * The data of a {@link Datastore} as one client has it: all that is asked here is asked in the name of its {@link Caller}.
- * What its methods do, the store's of the same name say. Their futures fail also with an {@link AuthException}, where the
- * caller may not have what it asks for. Costs nothing to make. Thread-safe; nothing blocks.
+ * A view of a {@link Datastore} that makes every request with the permissions of one {@link Caller}. Its methods behave
+ * like the store's methods of the same name, but their futures also fail with an {@link AuthException} if the caller
+ * lacks permission. Cheap to create. Thread-safe; no method blocks.
  */
 public final class StoreClient {
     private final MemberNode node;
@@ -33,12 +33,15 @@ public final class StoreClient {
         return caller;
     }
 
-    /** What the caller may, as far as this member knows. For what is not asked of the store itself. */
+    /**
+     * Returns the caller's permissions according to this member's local state, for authorizing operations outside the
+     * store.
+     */
     public Rights rights() {
         return node.state().auth().rights(caller);
     }
 
-    /** Users and roles, as the caller may see and change them. */
+    /** Returns the API for administering users and roles on behalf of the caller. */
     public Accounts accounts() {
         return new Accounts(node.state()::auth, node.records(), node.version(), node.accountChanges(), caller);
     }
@@ -69,7 +72,10 @@ public final class StoreClient {
         return node.writes().compact(revision, physical, caller);
     }
 
-    /** A watch ends as soon as its caller may not read all of its keys any more; see {@link WatchSink#denied}. */
+    /**
+     * Opens a watch stream. A watch is cancelled as soon as the caller may no longer read all its keys; see
+     * {@link WatchSink#denied}.
+     */
     public WatchStream watch(WatchSink sink) {
         return caller instanceof Caller.Host
                 ? node.hub().open(sink)

@@ -28,11 +28,12 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /**
- * Copies of all that a member has, as one file: the key-value store's, and behind it those of the SQL databases that it names, each
- * with all that it had at the same place in the log, or more. Where there are none the key-value store's is all. Thread-safe.
+ * Creates and installs snapshots of all of a member's data. A snapshot is one file: the key-value database, followed by
+ * the SQL databases that it lists, if any. Each SQL database is at the same log index as the key-value database, or a
+ * later one. Thread-safe.
  */
 final class StoreCopies {
-    /** For databases that are made or dropped while a copy is made, which then begins anew. */
+    /** The limit on attempts. A snapshot restarts if a database is created or dropped while it is being taken. */
     private static final int ATTEMPTS_MAX = 10;
 
     private static final long PAUSE_MILLIS = 50;
@@ -41,28 +42,34 @@ final class StoreCopies {
     private final SqlDatabases databases;
     private final BooleanSupplier replaceable;
 
-    /** @param replaceable whether there are others from whom a damaged database can come again */
+    /**
+     * @param replaceable whether other members exist that can replace a corrupt database
+     */
     StoreCopies(StoreState state, SqlDatabases databases, BooleanSupplier replaceable) {
         this.state = state;
         this.databases = databases;
         this.replaceable = replaceable;
     }
 
-    /** About how long a copy's SQL databases are. */
+    /** Returns the approximate total size of the SQL databases in a snapshot, in bytes. */
     long databaseBytes() {
         return databases.bytes();
     }
 
-    /** @param target does not exist, nor does it after a failure */
+    /**
+     * Writes a snapshot of all data.
+     *
+     * @param target the file to create; it must not exist, and is deleted on failure
+     */
     CopiedDatabase copyTo(Path target) throws IOException {
         return copyTo(target, Set.of());
     }
 
     /**
-     * The same for a backup.
+     * Writes a snapshot that omits some SQL databases, for a backup.
      *
-     * @param without the names of SQL databases that are not to be in it; the key-value store's copy still names them
-     * @throws DatastoreException if there is none of such a name
+     * @param without the names of the databases to omit; the snapshot's key-value database still lists them
+     * @throws DatastoreException if one of the named databases does not exist
      */
     CopiedDatabase copyTo(Path target, Set<String> without) throws IOException {
         for (int attempt = 1; attempt <= ATTEMPTS_MAX; attempt++) {
@@ -98,7 +105,10 @@ final class StoreCopies {
         }
     }
 
-    /** Returns false where one is not there: it was dropped meanwhile, or is just being made. */
+    /**
+     * Appends the SQL databases to the snapshot. Returns false if one is missing, because it was just dropped or is
+     * being created.
+     */
     private boolean addDatabases(Path copy, SortedMap<Long, String> names, long index) throws IOException {
         Path part = DatabaseFiles.sibling(copy, ".sql");
         Pace pace = Pace.beside(() -> state.position().appliedIndex());
@@ -120,7 +130,10 @@ final class StoreCopies {
         }
     }
 
-    /** What is damaged there says nothing of the keys: {@link CorruptDatabaseException} would. */
+    /**
+     * Verifies an SQL database's copy. Throws {@link IOException}, since {@link CorruptDatabaseException} would mark
+     * the keys as corrupt.
+     */
     private void verify(Path part, long id, String name, Pace pace) throws IOException {
         try {
             var unusedRounds = SqlFile.verify(part, pace);
@@ -155,10 +168,10 @@ final class StoreCopies {
     }
 
     /**
-     * Takes a copy apart, and has {@code keys} put the key-value store's in its place, when the SQL databases are in theirs. In
-     * this order a crash in between does no harm: these may be ahead, and pass over what they have.
+     * Installs a snapshot: first the SQL databases, then the key-value database through {@code keys}. A crash in
+     * between is harmless, because SQL databases may be ahead and skip entries that they already have.
      *
-     * @throws IOException if the copy is cut off or damaged; nothing was replaced then
+     * @throws IOException if the snapshot is truncated or corrupt; nothing has been replaced in that case
      */
     void install(Path copy, Installation keys) throws IOException {
         databases.replace(unpack(copy));

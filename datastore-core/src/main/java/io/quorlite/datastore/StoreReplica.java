@@ -29,21 +29,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This member's state as the log drives it: applies entries and tells everybody who waits for them, in an
- * order that matters. For each {@link ApplyBatch}:
+ * The member's Raft state machine. It applies committed entries and notifies waiters. For each {@link ApplyBatch}, in
+ * this order:
  *
  * <ol>
- *   <li>its commands are applied in one database transaction, with the applied index in it, which the next batches may
- *       share;
- *   <li>each main revision's events are queued for watchers, and only then
- *   <li>readers see it: whoever reads a revision has its events already under way;
- *   <li>SQL databases are given their rounds, which they do on threads of their own;
- *   <li>whoever waits for the applied index, and the callers whose commands these were, are
- *       told last: they find what they wrote.
+ *   <li>The commands and the applied index are written in one database transaction, which later batches may share.
+ *   <li>Each main revision's events are queued for watchers.
+ *   <li>The revision becomes visible to readers, so a reader never sees a revision whose events are not yet queued.
+ *   <li>SQL databases receive their commit groups, and apply them on their own threads.
+ *   <li>Waiters for the applied index and the commands' callers are notified last, so that they can read their writes.
  * </ol>
  *
- * <p>An entry is decoded once. Entries that the database contains already are skipped: after a
- * restart, or an installed copy, they come again.
+ * <p>Each entry is decoded once. Entries that the database already contains, which are redelivered after a restart or a
+ * snapshot, are skipped.
  */
 final class StoreReplica implements Replica {
     private static final Logger log = LoggerFactory.getLogger(StoreReplica.class);
@@ -72,8 +70,8 @@ final class StoreReplica implements Replica {
     private volatile @Nullable Thread applying;
 
     /**
-     * @param name of this member, for its log lines
-     * @param timer runs what must not run in the log's own threads
+     * @param name this member's name, for log messages
+     * @param timer runs tasks that must not run on Raft threads
      */
     StoreReplica(
             String name,
@@ -139,12 +137,14 @@ final class StoreReplica implements Replica {
         return counts;
     }
 
-    /** Whether the caller is somebody's who was told of a write, on the thread that applies. */
+    /** Returns whether the current thread is applying entries, as it is inside a write's completion callback. */
     boolean isApplying() {
         return applying == Thread.currentThread();
     }
 
-    /** Nothing while the database is being replaced: the log brings these entries again then. */
+    /**
+     * Applies the entries. Ignores them while the database is being rebuilt, because they are redelivered afterwards.
+     */
     @Override
     public void apply(List<CommittedEntry> entries) {
         if (state.outOfService() != null) {
@@ -185,7 +185,7 @@ final class StoreReplica implements Replica {
             }
             applied.advance(batch.lastIndex(), batch.lastTerm());
             if (batch.changesRecords()) {
-                state.save(); // who hears of them may stop this member for good, and its next start has to know why
+                state.save(); // a listener may stop this member, and the next start must see the cause
                 records.changed();
             }
             batch.answered().forEach(entry -> proposer.applied(entry.term(), entry.proposals(), entry.outcomes()));
@@ -193,11 +193,11 @@ final class StoreReplica implements Replica {
     }
 
     /**
-     * A backup takes the place of all keys and leases, before anybody hears that the entry is applied. Whoever watches
-     * learns that what it knows is compacted.
+     * Replaces all keys and leases with the staged backup, before the entry is reported as applied. Watchers get a
+     * compaction error.
      */
     private void load() {
-        leases.pause(); // what ends now is not to end in the new data
+        leases.pause(); // old deadlines must not expire leases in the restored data
         counts.installing(true);
         try {
             sql.finish();
@@ -217,7 +217,9 @@ final class StoreReplica implements Replica {
         formerData.keepLater();
     }
 
-    /** What a committed outcome means for the parts that keep more than the database. */
+    /**
+     * Updates the components with state outside the database (lease deadlines, sweep, tokens) for a committed outcome.
+     */
     private void follow(Outcome outcome) {
         if (outcome instanceof Outcome.LeaseGranted granted) {
             leases.granted(granted.lease());
@@ -233,7 +235,7 @@ final class StoreReplica implements Replica {
     @Override
     public void leadershipGained(long term) {
         log.info("{} became leader term={} appliedIndex={}", name, term, applied.get());
-        if (state.outOfService() == null) { // else it hands over, and what it knows is old
+        if (state.outOfService() == null) { // otherwise its state is stale, and it will transfer leadership
             leases.promote(term);
             roles.promote();
             sql.leadershipGained(term);
@@ -254,7 +256,7 @@ final class StoreReplica implements Replica {
         log.info("{} knows leader={} term={}", name, leaderId == 0 ? "none" : MemberIdentity.hex(leaderId), term);
         counts.leaderChanged(leaderId);
         if (leaderId != 0) {
-            afterwards(proposer::leaderKnown); // not here: it proposes, and the log may hold a lock of its own
+            afterwards(proposer::leaderKnown); // asynchronously: it proposes, and Raft may hold a lock here
         }
     }
 
@@ -289,14 +291,17 @@ final class StoreReplica implements Replica {
         }
     }
 
-    /** Whoever receives a copy that is damaged can only ask again: so the damage has to be found here. */
+    /**
+     * Writes a snapshot and verifies it. The sender must detect corruption, because a receiver could only request the
+     * snapshot again.
+     */
     @Override
     public DatabaseCopy copyTo(Path target) throws IOException {
         requireUndisputed();
         try {
             CopiedDatabase copy = copies.copyTo(target);
             state.verify(target);
-            requireUndisputed(); // it may have taken minutes
+            requireUndisputed(); // check again: the snapshot may have taken minutes
             return new DatabaseCopy(
                     copy.position().appliedIndex(), copy.position().appliedTerm(), copy.bytes());
         } catch (CorruptDatabaseException e) {
@@ -312,7 +317,10 @@ final class StoreReplica implements Replica {
         }
     }
 
-    /** A copy that is damaged says nothing of this member's own data, which is still there after a restart. */
+    /**
+     * Installs a snapshot. A corrupt snapshot causes a plain {@link IOException}, because this member's own data is
+     * still intact.
+     */
     @Override
     public void install(Path copy) throws IOException {
         try {
@@ -327,13 +335,14 @@ final class StoreReplica implements Replica {
             copies.install(
                     copy,
                     keys -> state.replaceDamaged(
-                            keys, applied.get())); // one that lags so much that its leader has no log for it
+                            keys, applied.get())); // the member lags beyond the start of the leader's log
             sql.replaced();
             StorePosition replaced = state.position();
             applied.replaced(replaced.appliedIndex(), replaced.appliedTerm());
             return;
         }
-        // Before the index moves: what was sent may be contained in the copy, where its outcome does not show.
+        // Do this before the applied index advances: the snapshot may contain sent commands, whose outcome cannot be
+        // seen.
         proposer.streamInterrupted();
         counts.installing(true);
         try {
@@ -350,7 +359,7 @@ final class StoreReplica implements Replica {
         integrity.replaced();
         records.changed();
         sweep.wake();
-        formerData.keepLater(); // a backup may have been about to be loaded in the copy
+        formerData.keepLater(); // the snapshot may have had a restore pending
     }
 
     @Override

@@ -28,22 +28,23 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The database and the state machine over it, which an installed copy replaces by others. Two locks keep order:
+ * Holds the key-value database and its state machine, which are both replaced when a snapshot is installed. There are
+ * two locks:
  *
  * <ul>
- *   <li>{@code writing} is held by whoever writes: the apply thread for a batch, maintenance for a slice of
- *       compaction. So there is one writer at any time.
- *   <li>{@code swapping} is shared by all who use the database, and exclusive while it is replaced or closed: who reads
- *       then waits, and finds the new one. It is taken after {@code writing}.
+ *   <li>{@code writing} ensures a single writer: the apply thread for a batch, or the maintenance thread for a slice of
+ *       compaction.
+ *   <li>{@code swapping} is held shared to use the database, and exclusively to replace or close it. Readers wait
+ *       meanwhile and then see the new database. It is acquired after {@code writing}.
  * </ul>
  *
  * <p>Thread-safe.
  */
 final class StoreState implements AutoCloseable {
-    /** The database with what was built from it; they come and go together. */
+    /** A database and the state machine built from it, which are always replaced together. */
     private record Opened(Store store, KvStateMachine machine) {}
 
-    /** Writes to the database; the batch must be committed, or the node stops. */
+    /** A write to the database. It must commit its batch, or the node stops. */
     interface Batch {
         void write(Store store, KvStateMachine machine);
     }
@@ -58,19 +59,19 @@ final class StoreState implements AutoCloseable {
     private final ReentrantLock writing = new ReentrantLock();
     private final ReentrantReadWriteLock swapping = new ReentrantReadWriteLock();
     private volatile Opened opened;
-    private volatile boolean closed; // for good; written under swapping
+    private volatile boolean closed; // permanent; written under swapping
     private volatile boolean failed;
     private volatile @Nullable DatastoreException outOfService;
     private volatile boolean damaged;
-    private boolean gone; // the old one, and none is open in its place yet; guarded by both locks
+    private boolean gone; // old database closed, new one not yet open; guarded by both locks
     private @Nullable CorruptDatabaseException damageAtStart;
-    private volatile @Nullable StorePosition lastKnown; // of one that was damaged at the start
+    private volatile @Nullable StorePosition lastKnown; // position of a database that was corrupt at startup
 
     /**
-     * Opens the database, or makes it where there is none.
+     * Opens the database, creating it if it does not exist.
      *
-     * @param file its own
-     * @param fatal hears of failures on threads of the database's own
+     * @param file the database file
+     * @param fatal receives failures on the database's background threads
      */
     StoreState(Store.Factory stores, Path file, long clusterId, int readConnections, Consumer<Throwable> fatal)
             throws IOException {
@@ -78,8 +79,10 @@ final class StoreState implements AutoCloseable {
     }
 
     /**
-     * @param replaceable whether others may have the same data: then a damaged database is out of service from the
-     *     beginning, an empty one stands in for it, and only its position is its own
+     * Opens the database, creating it if it does not exist.
+     *
+     * @param replaceable whether other members may have the data. If so, a corrupt database does not fail the call: the
+     *     state starts out of service, with an empty placeholder and the corrupt database's position
      */
     StoreState(
             Store.Factory stores,
@@ -118,17 +121,20 @@ final class StoreState implements AutoCloseable {
         }
     }
 
-    /** What was found when it was opened, until there is another; null for nothing. */
+    /** Returns the corruption found when the database was opened, or null if there was none. */
     @Nullable CorruptDatabaseException damageAtStart() {
         return damageAtStart;
     }
 
-    /** To be set when the database turns out to be wrong. */
+    /** Returns the marker file that records that the database has diverged. */
     OutvotedMark outvoted() {
         return outvoted;
     }
 
-    /** Uses the database as it is; many at a time. Waits while another is put in its place. */
+    /**
+     * Calls {@code use} with the current database. Calls can run concurrently, and wait while the database is being
+     * replaced.
+     */
     <T> T use(Function<Store, T> use) {
         requireService();
         swapping.readLock().lock();
@@ -141,7 +147,8 @@ final class StoreState implements AutoCloseable {
     }
 
     /**
-     * The same without waiting: null where another database is just put in this one's place, or {@code use} has none.
+     * Works like {@link #use} but never waits. Returns null if the database is being replaced, or if {@code use}
+     * returns null.
      */
     <T> @Nullable T useAtOnce(Function<Store, @Nullable T> use) {
         if (!swapping.readLock().tryLock()) {
@@ -155,7 +162,9 @@ final class StoreState implements AutoCloseable {
         }
     }
 
-    /** How many keys are alive in {@code range}, without waiting: 0 where there is no database to ask at the moment. */
+    /**
+     * Returns the number of live keys in {@code range} without waiting, or 0 if the database is currently unavailable.
+     */
     long countAtOnce(KeyRange range) {
         if (!swapping.readLock().tryLock()) {
             return 0;
@@ -182,7 +191,7 @@ final class StoreState implements AutoCloseable {
         return now.store.indexBytes() + IndexSize.ofLeases(leases.size(), leases.attachedKeys());
     }
 
-    /** Writes; one at a time. Anything thrown leaves a batch open, in which nobody can write any more. */
+    /** Runs a write under the write lock. If it throws, its batch stays open and no further write is possible. */
     void write(Batch batch) {
         requireService();
         writing.lock();
@@ -195,13 +204,13 @@ final class StoreState implements AutoCloseable {
         }
     }
 
-    /** Waits until what was committed when this was called is visible to readers, too. */
+    /** Waits until all writes committed before the call are visible to readers. */
     void awaitVisible() {
         writing.lock();
         writing.unlock();
     }
 
-    /** Puts {@code copy} in the place of the database, which ends for good. */
+    /** Replaces the database with the snapshot {@code copy}, discarding the old one. */
     void install(Path copy) throws IOException {
         replace(old -> {
             old.abandon();
@@ -209,7 +218,10 @@ final class StoreState implements AutoCloseable {
         });
     }
 
-    /** Puts the backup in the place of the data that was just decided to be loaded: at opening it happens by itself. */
+    /**
+     * Replaces the data with the staged backup by closing and reopening the database, which loads the backup when it
+     * opens.
+     */
     void load() throws IOException {
         replace(Store::close);
     }
@@ -223,7 +235,7 @@ final class StoreState implements AutoCloseable {
         swapping.writeLock().lock();
         try {
             requireOpen();
-            gone = true; // if opening the new one fails there is none
+            gone = true; // stays true if opening the new database fails
             ending.end(opened.store);
             opened = openStore(file);
             gone = false;
@@ -234,29 +246,29 @@ final class StoreState implements AutoCloseable {
     }
 
     /**
-     * The database is damaged: nobody uses it any more, and who tries is given {@code reason}. Its file, and the numbers
-     * known of it, stay until there is another.
+     * Takes the corrupt database out of service, so that every use fails with {@code reason}. Its file, position and
+     * size remain available until it is replaced.
      */
     void takeOutOfService(DatastoreException reason) {
         damaged = true;
         outOfService = reason;
     }
 
-    /** Why nothing is served, null where it is. */
+    /** Returns the reason why the database is out of service, or null if it is in service. */
     @Nullable DatastoreException outOfService() {
         return outOfService;
     }
 
-    /** Whether the damaged database is still there. */
+    /** Returns whether the database is corrupt and has not been replaced yet. */
     boolean isDamaged() {
         return damaged;
     }
 
     /**
-     * Puts {@code copy} in the place of the damaged database, which stays where the copy is not whole. It is used from
-     * {@link #returnToService} on.
+     * Replaces the corrupt database with the snapshot {@code copy}; keeps the old file if the snapshot fails
+     * verification. The new database is used after {@link #returnToService}.
      *
-     * @param leastIndex what must be applied in it: the log may begin behind that
+     * @param leastIndex the minimum applied index of the snapshot, because the log may be compacted up to there
      */
     void replaceDamaged(Path copy, long leastIndex) throws IOException {
         StorePosition position = stores.position(copy);
@@ -291,20 +303,20 @@ final class StoreState implements AutoCloseable {
         outOfService = null;
     }
 
-    /** Whether the database lacks something that is applied and visible. */
+    /** Returns whether some applied and visible changes have not been written to the database file. */
     boolean isUnsaved() {
         return opened.store.isUnsaved();
     }
 
     /**
-     * Has the database write what is applied. Nothing where there is none to write to. Where it cannot, nobody writes any more,
-     * and the member hears it from here: who wants a copy may just try again.
+     * Writes the applied changes to the database file; does nothing if the database is unavailable. A failure prevents
+     * all further writes, so it is reported as fatal here: a caller that wants a snapshot might merely retry.
      */
     void save() {
         try {
             saveApplied();
         } catch (RuntimeException e) {
-            fatal.accept(e); // without a lock: who is told may close this
+            fatal.accept(e); // outside the lock, because the callback may close this state
             throw e;
         }
     }
@@ -320,10 +332,10 @@ final class StoreState implements AutoCloseable {
         }
     }
 
-    /** Makes what is applied durable; returns the index up to which it is, 0 for a damaged database. */
+    /** Makes the applied changes durable. Returns the durable index, or 0 if the database is corrupt. */
     long persist() throws IOException {
         if (damaged) {
-            return 0; // without waiting for the copy
+            return 0; // do not wait for the rebuild's locks
         }
         save();
         swapping.readLock().lock();
@@ -340,12 +352,12 @@ final class StoreState implements AutoCloseable {
         }
     }
 
-    /** Has the database take little room beside its file, or as much as is good for its speed. */
+    /** Sets whether the database keeps its WAL small to save disk space, or sizes it for speed. */
     void spareDisk(boolean little) {
         write((store, machine) -> store.spareDisk(little));
     }
 
-    /** Copies all that was applied when this was called. */
+    /** Writes a snapshot of the key-value database that includes everything applied before the call. */
     CopiedDatabase copyTo(Path target) throws IOException {
         requireService();
         save();
@@ -358,23 +370,23 @@ final class StoreState implements AutoCloseable {
         }
     }
 
-    /** The SQL databases in a copy. */
+    /** Returns the index of the SQL databases that are appended to a snapshot file. */
     Bundle behind(Path copy) throws IOException {
         return stores.behind(copy);
     }
 
-    /** How far the key-value store of a copy is. */
+    /** Returns the applied index of a snapshot's key-value database, or 0 if it cannot be read. */
     long appliedIndexOf(Path copy) throws IOException {
         StorePosition position = stores.position(copy);
         return position == null ? 0 : position.appliedIndex();
     }
 
-    /** The cluster's own records in a copy. */
+    /** Returns the system records in a snapshot. */
     List<SystemRecord> records(Path copy) throws IOException {
         return stores.records(copy);
     }
 
-    /** What is visible. */
+    /** Returns the position (applied index and revisions) that is visible to readers. */
     StorePosition position() {
         StorePosition known = lastKnown;
         return known != null ? known : opened.store.position();
@@ -388,12 +400,12 @@ final class StoreState implements AutoCloseable {
         return opened.store.size();
     }
 
-    /** Verifies a copy as who receives it does, beside all else. */
+    /** Verifies a snapshot as its receiver would, throttled so as not to slow down other work. */
     void verify(Path copy) throws IOException {
         stores.verify(copy, Pace.beside(() -> position().appliedIndex()));
     }
 
-    /** Users and roles, at least as new as any key that is visible. */
+    /** Returns the users and roles, at least as recent as any visible key. */
     AuthState auth() {
         return opened.machine.auth();
     }
@@ -406,17 +418,17 @@ final class StoreState implements AutoCloseable {
         return opened.machine.records();
     }
 
-    /** The SQL databases by id, each with the number of rounds that it has had. The apply thread's. */
+    /** Returns the number of commit groups of each SQL database, by database id. Only for the apply thread. */
     SortedMap<Long, Long> sqlRounds() {
         return opened.machine.sqlRounds();
     }
 
-    /** What is there of a backup that is to be loaded, null for nothing. */
+    /** Returns the state of the backup being staged for a restore, or null if there is none. */
     @Nullable Staging staging() {
         return opened.machine.staging();
     }
 
-    /** Nothing is written from now on, not even at closing. */
+    /** Prevents all further writes, including those at close. */
     void fail() {
         failed = true;
     }
@@ -444,7 +456,7 @@ final class StoreState implements AutoCloseable {
         }
     }
 
-    /** Under one of the locks. */
+    /** Throws if the database is unavailable. The caller must hold one of the locks. */
     private void requireOpen() {
         requireService();
         if (gone) {
@@ -452,7 +464,10 @@ final class StoreState implements AutoCloseable {
         }
     }
 
-    /** Before waiting for a lock, too: who verifies a copy holds both for as long as that takes. */
+    /**
+     * Throws if the database is closed or out of service. Also called before locking, as a rebuild holds both locks for
+     * a long time.
+     */
     private void requireService() {
         if (closed || failed) {
             throw Refusals.stopped();

@@ -6,8 +6,8 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Has the changes of one kind that this member is asked for follow each other: each begins with what the one before left, so that
- * only those of other members get in its way. Thread-safe; nothing blocks.
+ * Serializes this member's read-modify-write changes of one kind, so that they conflict only with other members'
+ * changes. Thread-safe; no method blocks.
  */
 final class SuccessiveChanges {
     private final String of;
@@ -16,8 +16,8 @@ final class SuccessiveChanges {
     private CompletableFuture<Void> last = CompletableFuture.completedFuture(null);
 
     /**
-     * @param of what is changed, for messages
-     * @param timeoutNanos after which a change that has not happened is not tried again
+     * @param of a description of what is changed, for error messages
+     * @param timeoutNanos the time after which a change is no longer attempted
      */
     SuccessiveChanges(String of, long timeoutNanos, LongSupplier nanoClock) {
         this.of = of;
@@ -25,7 +25,11 @@ final class SuccessiveChanges {
         this.nanoClock = nanoClock;
     }
 
-    /** @param attempt completes with whether the change has happened, and is made again where it has not */
+    /**
+     * Queues a change.
+     *
+     * @param attempt tries the change and completes with whether it was applied; retried if not
+     */
     CompletableFuture<Void> make(Supplier<CompletableFuture<Boolean>> attempt) {
         long deadlineNanos = nanoClock.getAsLong() + timeoutNanos;
         CompletableFuture<Void> made = new CompletableFuture<>();

@@ -7,12 +7,12 @@ import java.security.SecureRandom;
 import java.util.function.LongSupplier;
 
 /**
- * What a member takes from outside itself, its log aside. A simulation gives
- * it a clock, threads and a store of its own.
+ * A member's dependencies on its environment, apart from the Raft log. Simulations substitute the clock, threads and
+ * storage.
  *
  * @param nanoClock a monotonic clock, in nanoseconds
- * @param random numbers that no other life of this member draws again
- * @param volumes what the disk of the member's directory has room for
+ * @param random a source of random numbers that do not repeat across this member's process runs
+ * @param volumes reports the disk space of the member's directory
  */
 record Surroundings(
         LongSupplier nanoClock,

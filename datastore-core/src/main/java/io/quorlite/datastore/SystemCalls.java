@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The records as this member has them, and the way to change them: through the log, whatever the quota, and from a
- * learner, too, which must be able to say who it is. Thread-safe; does not block.
+ * Implements {@link SystemRecords}: reads are local, and writes go through the Raft log. Writes are exempt from the
+ * quota and also work on a learner, which must be able to publish its own attributes. Thread-safe; does not block.
  */
 final class SystemCalls implements SystemRecords {
     private static final Logger log = LoggerFactory.getLogger(SystemCalls.class);
@@ -25,7 +25,9 @@ final class SystemCalls implements SystemRecords {
     private final Proposer proposer;
     private final CopyOnWriteArrayList<Runnable> listeners = new CopyOnWriteArrayList<>();
 
-    /** @param table the records of the state as it is now; another one after a database was installed */
+    /**
+     * @param table supplies the current record table, which is a new object after a snapshot is installed
+     */
     SystemCalls(Supplier<SystemTable> table, AppliedBarriers barriers, Proposer proposer) {
         this.table = table;
         this.barriers = barriers;
@@ -62,12 +64,12 @@ final class SystemCalls implements SystemRecords {
         listeners.add(listener);
     }
 
-    /** Records changed, and show. On the apply thread. */
+    /** Notifies the listeners that changed records are visible. Called on the apply thread. */
     void changed() {
         for (Runnable listener : listeners) {
             try {
                 listener.run();
-            } catch (RuntimeException e) { // of whoever listens; the state is what it must be
+            } catch (RuntimeException e) { // a listener's bug does not affect the replicated state
                 log.error("a listener for system records failed", e);
             }
         }

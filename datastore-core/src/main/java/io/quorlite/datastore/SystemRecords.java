@@ -8,33 +8,34 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The cluster's own replicated records, for whoever runs it: tokens, certificates, what members are like. Reads are of
- * this member and may lag; {@link #sync} makes up for it. Thread-safe; nothing blocks.
+ * The replicated system records: cluster metadata such as tokens, certificates and member attributes, for code that
+ * operates the cluster. Reads are local and may be stale; call {@link #sync} first for a linearizable read.
+ * Thread-safe; no method blocks.
  */
 public interface SystemRecords extends ClusterRecords {
-    /** The record as applied here. */
+    /** Returns the named record as applied on this member, or empty if it does not exist. */
     @Override
     Optional<SystemRecord> get(String name);
 
-    /** The records whose names begin with {@code prefix}, by name. */
+    /** Returns the records whose names start with {@code prefix}, sorted by name. */
     @Override
     List<SystemRecord> list(String prefix);
 
-    /** Completes when everything acknowledged before this call shows here; a linearizable read. */
+    /** Completes when all changes acknowledged before this call are visible on this member (a read barrier). */
     @Override
     CompletableFuture<Void> sync();
 
     /**
-     * Changes records. Completes with whether the conditions held, and with that the changes happened; on this member
-     * they show then. Fails with a {@link DatastoreException} whose kind says whether the outcome is known.
+     * Commits a transaction on the records. Completes with true if its conditions held; its changes are then visible on
+     * this member. Fails with a {@link DatastoreException} whose kind tells whether the outcome is known.
      */
     @Override
     CompletableFuture<Boolean> commit(SystemTxn txn);
 
     /**
-     * Has {@code listener} called after records changed here, when the change shows and before whoever
-     * made it is answered. On the apply thread: it must not block. After a copy of the database was
-     * installed it is called whether or not records changed.
+     * Registers a listener for record changes. It is called after a change is visible on this member and before the
+     * change's future completes. It is also called after a snapshot is installed, even if no record changed. It runs on
+     * the apply thread and must not block.
      */
     void listen(Runnable listener);
 }

@@ -16,16 +16,19 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tokens by which users are known here: every member learns of each from the log, and forgets those that were not used
- * with it for a while. Only their hashes are kept. Thread-safe.
+ * This member's table of authentication tokens. Every member learns each token from the Raft log, and expires tokens
+ * that have not been used on that member for a while. Only token hashes are stored. Thread-safe.
  */
 final class Tokens {
-    /** etcd's. */
+    /** The idle time after which a token expires; the same as in etcd. */
     static final Duration UNUSED_MAX = Duration.ofMinutes(5);
 
     static final long SWEEP_MILLIS = 10_000;
 
-    /** Beyond it the one that was unused for longest goes: its user has to show the password again. */
+    /**
+     * The limit on tokens. At the limit the least recently used token is evicted, and its user has to authenticate
+     * again.
+     */
     private static final int TOKENS_MAX = 100_000;
 
     private static final int RANDOM_BYTES = 24;
@@ -47,7 +50,7 @@ final class Tokens {
         }
     }
 
-    /** A new one, which nobody can guess; letters, digits, hyphens and underscores. */
+    /** Generates an unguessable token of letters, digits, hyphens and underscores. */
     static String draw() {
         byte[] random = new byte[RANDOM_BYTES];
         new SecureRandom().nextBytes(random);
@@ -71,7 +74,7 @@ final class Tokens {
         tokens.put(login.token(), new Token(login.user(), nanoClock.getAsLong()));
     }
 
-    /** Whose token it is, which may be used again for the whole time from now on; null for none that is known here. */
+    /** Returns the token's user and resets its idle time, or returns null if the token is unknown or expired. */
     Caller.@Nullable User use(String token) {
         Token known = tokens.get(hash(token));
         long now = nanoClock.getAsLong();
@@ -82,7 +85,7 @@ final class Tokens {
         return known.user;
     }
 
-    /** Forgets those whose time is over; to be called every {@link #SWEEP_MILLIS}. */
+    /** Removes expired tokens. Call it every {@link #SWEEP_MILLIS}. */
     void sweep() {
         long now = nanoClock.getAsLong();
         tokens.values().removeIf(token -> isOver(token, now));

@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells silent watches that want it where the store stands, so that a client that has to resume one does so from
- * a revision that is still there. Thread-safe.
+ * Sends periodic progress notifications to idle watches that requested them, so that a client can resume from a
+ * revision that is not yet compacted. Thread-safe.
  */
 final class WatchProgress {
     private static final Logger log = LoggerFactory.getLogger(WatchProgress.class);
@@ -29,7 +29,7 @@ final class WatchProgress {
         this.fatal = fatal;
     }
 
-    /** From now on once in {@code interval}, in place of what was said before. */
+    /** Sets the notification interval, replacing the previous schedule. */
     synchronized void every(Duration interval) {
         if (ticks != null) {
             ticks.cancel(false);
@@ -46,7 +46,7 @@ final class WatchProgress {
         try {
             hub.sendPeriodicProgress();
         } catch (RuntimeException | Error e) {
-            fatal.accept(e); // a timer's task that throws does not come again
+            fatal.accept(e); // the timer silently cancels a task that throws
         }
     }
 }

@@ -25,12 +25,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What happens to a write before it is proposed and after it was applied: the request's limits, back-pressure, quota;
- * then the outcome in the caller's terms. Whether the caller may have it is decided where it is applied. Thread-safe; does
- * not block.
+ * Checks a write before it is proposed (request limits, backpressure, quotas), and maps its outcome to a result or an
+ * exception. Authorization happens when the write is applied. Thread-safe; does not block.
  */
 final class WritePath {
-    /** etcd's: with its default election timeout a lease lives 2 s at least. */
+    /** The minimum lease TTL; the same as etcd's at its default election timeout. */
     private static final long LEASE_TTL_SECONDS_MIN = 2;
 
     /** Applying one write may scan this much, or the database twice if that is more. Every member stalls during the scan. */
@@ -91,7 +90,7 @@ final class WritePath {
         if (ttlSeconds > LeaseTable.TTL_SECONDS_MAX) {
             return refused(Kind.LEASE_TTL_TOO_LARGE, ttlSeconds + " s; the limit is " + LeaseTable.TTL_SECONDS_MAX);
         }
-        // Chosen here, before the log: every replica must see the same.
+        // Generate the id before proposing, so that every replica gets the same one.
         long chosen = id != 0 ? id : ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
         Command grant = new Command.LeaseGrant(chosen, Math.max(ttlSeconds, leaseTtlSecondsMin()));
         return propose(caller, grant, outcome -> granted((Outcome.LeaseGranted) outcome));
@@ -101,7 +100,10 @@ final class WritePath {
         return propose(caller, new Command.LeaseRevoke(id), outcome -> ((Outcome.LeaseRevoked) outcome).revision());
     }
 
-    /** One and a half election timeouts, in whole seconds, so that no lease ends only because a leader did. */
+    /**
+     * Returns the minimum TTL in seconds: at least 1.5 election timeouts, so that a leader change alone cannot expire a
+     * lease.
+     */
     private long leaseTtlSecondsMin() {
         long electionMillis = config.electionTimeout().toMillis();
         return Math.max(LEASE_TTL_SECONDS_MIN, (electionMillis * 3 / 2 + 999) / 1_000);
@@ -148,7 +150,10 @@ final class WritePath {
                 state.size().inUseBytes());
     }
 
-    /** Decides from the index alone. It is false for the single-key transactions of a kube-apiserver. */
+    /**
+     * Returns whether the result might exceed the memory limit, judging by the index alone. False for a
+     * kube-apiserver's single-key transactions.
+     */
     private boolean mayExceedResultMemory(Txn txn) {
         long rows = WriteReads.rowsAtMost(txn, state::countAtOnce);
         long rowBytesMax = Math.min(config.requestBytesMax(), state.size().inUseBytes());

@@ -1,16 +1,16 @@
 package io.quorlite.members;
 
 /**
- * Something that operators must know.
+ * An alarm: a condition that needs an operator's attention.
  *
- * @param memberId of whom; 0 where it is about nobody
+ * @param memberId the member that it concerns, or 0 if it concerns no particular member
  */
 public record Alarm(long memberId, Type type) {
-    /** etcd's. */
+    /** The alarm types, which are the same as etcd's. */
     public enum Type {
-        /** Nothing that makes the data larger is taken. */
+        /** Space is exhausted, so writes that add data are rejected. */
         NOSPACE,
-        /** Members differ, or data is damaged: nothing is changed any more. */
+        /** Members have diverged or data is corrupt, so all changes are rejected. */
         CORRUPT
     }
 }

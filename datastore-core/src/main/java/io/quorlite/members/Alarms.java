@@ -23,18 +23,19 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The cluster's alarms, by its records. There are two kinds. What a member finds of itself, as that its disk is full, it tells the
- * others as long as it is so, and only that member acts on it. What was raised, by an operator or a check, holds for all members
- * until somebody clears it. Thread-safe; nothing blocks.
+ * The cluster's alarms, stored in system records. There are two kinds. A <em>detected</em> alarm, such as a full disk,
+ * is published by a member about itself for as long as the condition lasts, and affects only that member. A
+ * <em>raised</em> alarm, set by an operator or by the hash check, affects all members until it is cleared. Thread-safe;
+ * no method blocks.
  */
 public final class Alarms implements MemberBelongings {
-    /** Alarms that are raised at the same time; a client may raise them of members that never were. */
+    /** The limit on raised alarms. It is needed because a client can raise alarms for arbitrary member ids. */
     public static final int RAISED_MAX = 100;
 
     private static final String RAISED = "alarm/raised/";
     private static final String FOUND = "alarm/found/";
 
-    /** A second word in the record of an alarm that a comparison has raised, before a place in the log. */
+    /** The prefix of the log index in the record of an alarm that the hash check raised. */
     private static final String DIFFERS = "differs-at-";
 
     private final Replication replication;
@@ -43,7 +44,9 @@ public final class Alarms implements MemberBelongings {
     private final AtomicBoolean telling = new AtomicBoolean();
     private volatile Set<Type> raised = Set.of();
 
-    /** @param found what this member finds of itself now */
+    /**
+     * @param found supplies the alarms that this member currently detects about itself
+     */
     public Alarms(Replication replication, ClusterRecords records, Supplier<Set<Type>> found) {
         this.replication = replication;
         this.records = records;
@@ -51,7 +54,7 @@ public final class Alarms implements MemberBelongings {
         changed();
     }
 
-    /** All there are, as this member knows them. */
+    /** Returns all detected and raised alarms known to this member, sorted by type and member id. */
     public List<Alarm> all() {
         long self = replication.status().memberId();
         Stream<Alarm> own = found.get().stream().map(type -> new Alarm(self, type));
@@ -78,12 +81,14 @@ public final class Alarms implements MemberBelongings {
                 .flatMap(known -> types(known).stream().map(type -> new Alarm(memberOf(known), type)));
     }
 
-    /** Whether such an alarm was raised and not cleared, whomever it is about. */
+    /** Returns whether an alarm of this type is raised for any member. Detected alarms do not count. */
     public boolean isRaised(Type type) {
         return raised.contains(type);
     }
 
-    /** Completes with whether it is raised now: there are no more than {@link #RAISED_MAX}. */
+    /**
+     * Raises an alarm. Completes with false, and does nothing, if {@link #RAISED_MAX} other alarms are already raised.
+     */
     public CompletableFuture<Boolean> raise(Alarm alarm) {
         return records.get(nameOf(alarm)).isEmpty() && records.list(RAISED).size() >= RAISED_MAX
                 ? CompletableFuture.completedFuture(false)
@@ -92,8 +97,8 @@ public final class Alarms implements MemberBelongings {
     }
 
     /**
-     * Takes an alarm off. Completes with whether there was one. What a member finds of itself ends with its reason, and not by
-     * this.
+     * Clears (disarms) a raised alarm, and completes with whether the alarm existed. A detected alarm is not affected;
+     * it clears when its cause does.
      */
     public CompletableFuture<Boolean> clear(Alarm alarm) {
         boolean known = all().contains(alarm);
@@ -103,8 +108,8 @@ public final class Alarms implements MemberBelongings {
     }
 
     /**
-     * Raises {@link Type#CORRUPT} for a member that has applied something else than others, at {@code index} at the latest. It
-     * leaves alone what a person has raised.
+     * Raises {@link Type#CORRUPT} for a member that diverged at or before log index {@code index}. Completes with
+     * false, and changes nothing, if that alarm is already raised, for example by an operator.
      */
     public CompletableFuture<Boolean> raiseDifference(long memberId, long index) {
         String name = nameOf(new Alarm(memberId, Type.CORRUPT));
@@ -114,7 +119,7 @@ public final class Alarms implements MemberBelongings {
                 : records.commit(new SystemTxn(List.of(new Condition(name, 0)), List.of(change)));
     }
 
-    /** What {@link #raiseDifference} has raised and nobody cleared: by member, where it differed. */
+    /** Returns the active alarms of {@link #raiseDifference}, as a map from member id to log index. */
     public SortedMap<Long, Long> differences() {
         SortedMap<Long, Long> differences = new TreeMap<>();
         for (SystemRecord known : records.list(RAISED)) {
@@ -126,7 +131,10 @@ public final class Alarms implements MemberBelongings {
         return differences;
     }
 
-    /** Takes off what {@link #raiseDifference} has raised, unless a person has raised it since. */
+    /**
+     * Clears an alarm raised by {@link #raiseDifference}, unless an operator has raised it since. Completes with
+     * whether it was cleared.
+     */
     public CompletableFuture<Boolean> clearDifference(long memberId) {
         return !differences().containsKey(memberId)
                 ? CompletableFuture.completedFuture(false)
@@ -137,12 +145,12 @@ public final class Alarms implements MemberBelongings {
                         .orElse(CompletableFuture.completedFuture(false));
     }
 
-    /** Records changed. */
+    /** Refreshes the cached set of raised alarms. Call it after system records have changed. */
     public void changed() {
         raised = raised().map(Alarm::type).collect(Collectors.toUnmodifiableSet());
     }
 
-    /** Tells the others what this member finds of itself, where that has changed. Every now and then. */
+    /** Publishes this member's detected alarms if they have changed. Call it periodically. */
     public void tick() {
         String name = FOUND + MemberRecords.hex(replication.status().memberId());
         Set<Type> told = records.get(name).map(Alarms::types).orElse(Set.of());
@@ -150,7 +158,7 @@ public final class Alarms implements MemberBelongings {
         if (!now.equals(told) && telling.compareAndSet(false, true)) {
             Change change = new Change(name, now.isEmpty() ? null : Bytes.utf8(text(now)));
             var unused = records.commit(new SystemTxn(List.of(), List.of(change)))
-                    .whenComplete((done, failure) -> telling.set(false)); // if it failed, the next look tries again
+                    .whenComplete((done, failure) -> telling.set(false)); // the next tick retries after a failure
         }
     }
 
@@ -177,7 +185,7 @@ public final class Alarms implements MemberBelongings {
         return types.stream().sorted().map(Type::name).collect(Collectors.joining(" "));
     }
 
-    /** What a later version calls otherwise is nothing that this one could act on. */
+    /** Parses the alarm types in a record, ignoring unknown types from later versions. */
     private static Set<Type> types(SystemRecord known) {
         List<String> words = words(known);
         EnumSet<Type> types = EnumSet.allOf(Type.class);

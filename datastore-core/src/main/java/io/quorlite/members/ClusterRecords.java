@@ -6,17 +6,19 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** The cluster's own replicated records, as this package needs them. Thread-safe; nothing blocks. */
+/** The access to the replicated system records that this package needs. Thread-safe; no method blocks. */
 public interface ClusterRecords {
-    /** The record as applied here. */
+    /** Returns the named record as applied on this member, or empty if it does not exist. */
     Optional<SystemRecord> get(String name);
 
-    /** The records whose names begin with {@code prefix}, by name. */
+    /** Returns the records whose names start with {@code prefix}, sorted by name. */
     List<SystemRecord> list(String prefix);
 
-    /** Completes when everything acknowledged before this call shows here. */
+    /** Completes when all changes acknowledged before this call are visible on this member. */
     CompletableFuture<Void> sync();
 
-    /** Changes records. Completes with whether the conditions held, and with that the changes happened. */
+    /**
+     * Commits a transaction on the records. Completes with true if its conditions held and its changes were applied.
+     */
     CompletableFuture<Boolean> commit(SystemTxn txn);
 }

@@ -13,14 +13,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * The release that all members understand, for good: what a later one brought must not enter the log before the cluster
- * was finalized to that. A record of the cluster says it; without one it is {@link Release#FIRST}. {@link VersionKeeper}
- * writes it.
+ * The cluster version: the release whose commands all members are guaranteed to support. A later release's commands
+ * must not enter the Raft log until the upgrade to that release is finalized. {@link VersionKeeper} stores the version
+ * in a system record; without the record, it is {@link Release#FIRST}.
  *
- * <p>Ask before each command that an older member would not understand. The answer is a field's, and changes from false
- * to true only.
+ * <p>Check {@link #isAtLeast} before each command that an older member would not understand. The check only reads a
+ * field, and its result never changes from true to false.
  *
- * <p>Thread-safe; nothing blocks.
+ * <p>Thread-safe; no method blocks.
  */
 public final class ClusterVersion {
     private static final String RECORD = "version/cluster";
@@ -33,8 +33,8 @@ public final class ClusterVersion {
     private volatile Release current;
 
     /**
-     * @param without the cluster's version as long as no record says it: {@link Release#THIS} for the first and only member
-     *     of a cluster that begins, as whoever comes later is told by the record, which it writes before anything else
+     * @param without the version to assume while there is no record. It is {@link Release#THIS} for a member that
+     *     creates a cluster alone, because that member writes the record first and later members read it
      */
     public ClusterVersion(ClusterRecords records, Release without) {
         this.records = records;
@@ -42,7 +42,10 @@ public final class ClusterVersion {
         this.current = recorded();
     }
 
-    /** Whether what came with that release may enter the log. */
+    /**
+     * Returns whether the cluster version is at least {@code major.minor}, so that commands introduced in that release
+     * may be proposed.
+     */
     public boolean isAtLeast(int major, int minor) {
         Release now = current;
         return now.major() > major || (now.major() == major && now.minor() >= minor);
@@ -76,12 +79,12 @@ public final class ClusterVersion {
                         + " s, because not all of its initial members have responded; start them all and retry");
     }
 
-    /** What a read has waited for shows in the records first. */
+    /** Checks the record directly, because after a read barrier it can be newer than the cached version. */
     private boolean isRecorded(Release wanted) {
         return recorded().compareTo(wanted) >= 0;
     }
 
-    /** The cluster has come to the version that it begins with, or did so long ago. */
+    /** Signals that the cluster has its initial version, which releases callers waiting in {@link #reaches}. */
     void begun() {
         begun.complete(null);
     }
@@ -100,17 +103,20 @@ public final class ClusterVersion {
         }
     }
 
-    /** The release that a member has told of last; it may have gone back to the first one since, which tells nothing. */
+    /**
+     * Returns the release that a member last reported, if any. The member may since have been downgraded to 0.1, which
+     * reports nothing.
+     */
     public Optional<Release> of(long memberId) {
         return MemberRelease.of(records, memberId).map(MemberRelease::release);
     }
 
-    /** Has {@code listener} called after the version changed; on the apply thread, where it must not block. */
+    /** Registers a listener for version changes. It runs on the apply thread and must not block. */
     public void listen(Runnable listener) {
         listeners.add(listener);
     }
 
-    /** Records changed. */
+    /** Rereads the version and notifies the listeners if it changed. Call it after system records have changed. */
     public void changed() {
         Release now = recorded();
         if (!now.equals(current)) {
@@ -119,25 +125,31 @@ public final class ClusterVersion {
         }
     }
 
-    /** Whether a record says it: not yet in a cluster that begins, and never in one of {@link Release#FIRST}. */
+    /**
+     * Returns whether the version record exists. A cluster that is still forming has none, nor does one created by
+     * {@link Release#FIRST}.
+     */
     boolean isSaid() {
         return known().isPresent();
     }
 
-    /** Whether this member began the cluster alone, with this release: without a record it is at that, too. */
+    /**
+     * Returns whether this member created the cluster alone with this release, so that the version is known even
+     * without a record.
+     */
     boolean isFromTheBeginning() {
         return without.equals(Release.THIS);
     }
 
-    /** That nobody has changed it meanwhile, as a condition. */
+    /** Returns a transaction condition that holds if the version record has not changed since this call. */
     public SystemTxn.Condition unchanged() {
         return new SystemTxn.Condition(
                 RECORD, records.get(RECORD).map(SystemRecord::version).orElse(0L));
     }
 
     /**
-     * Keeps the version from being raised by who asks all members at the moment, as a change: for whoever lets an older one
-     * in, together with {@link #unchanged}.
+     * Returns a change that aborts any upgrade finalization in progress. Commit it together with {@link #unchanged}
+     * when admitting a member of an older release.
      */
     public static SystemTxn.Change interrupted() {
         return new SystemTxn.Change(VersionCall.RECORD, null);
@@ -147,7 +159,7 @@ public final class ClusterVersion {
         return new SystemTxn.Change(RECORD, Bytes.utf8(release.toString()));
     }
 
-    /** As the records say it at this moment; {@link #current} hears of it a moment later. */
+    /** Returns the version read directly from the records. {@link #current} is updated slightly later. */
     Release recorded() {
         return known().orElse(without);
     }

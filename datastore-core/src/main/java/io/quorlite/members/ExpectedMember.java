@@ -3,9 +3,9 @@ package io.quorlite.members;
 import io.quorlite.replication.PeerAddress;
 
 /**
- * A member that was added and has not been started yet.
+ * A member that was added but has not been started yet.
  *
- * @param address where it will be reached
- * @param learner whether it is to stay without a vote
+ * @param address its peer address
+ * @param learner whether it should remain a learner after joining
  */
 public record ExpectedMember(long id, PeerAddress address, boolean learner) {}

@@ -25,12 +25,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Members that were added before they run, as etcd has it. They are no part of the group, and no majority needs them: the
- * leader keeps trying to reach them, and takes each in when it answers. All are in one record, a line {@code id address
- * learner|voter} for each, so that two who add at the same time see each other. Thread-safe; nothing blocks.
+ * Tracks members that were added before they run, as etcd allows. They are not in the Raft group and do not count for
+ * the quorum. The leader keeps trying to connect to them, and adds each one when it responds.
+ *
+ * <p>All are stored in one system record, one line {@code id address learner|voter} each, so that concurrent additions
+ * conflict. Thread-safe; no method blocks.
  */
 public final class ExpectedMembers {
-    /** Expected at the same time. */
+    /** The maximum number of expected members. */
     public static final int EXPECTED_MAX = 10;
 
     private static final String RECORD = "members/expected";
@@ -41,7 +43,9 @@ public final class ExpectedMembers {
     private final BooleanSupplier automaticRoles;
     private volatile CompletableFuture<?> underWay = CompletableFuture.completedFuture(null);
 
-    /** @param automaticRoles whether votes are given by the plan of roles */
+    /**
+     * @param automaticRoles whether automatic role management promotes members
+     */
     public ExpectedMembers(Replication replication, ClusterRecords records, BooleanSupplier automaticRoles) {
         this.replication = replication;
         this.records = records;
@@ -49,9 +53,9 @@ public final class ExpectedMembers {
     }
 
     /**
-     * Those that are expected, to be {@linkplain #replace replaced} if nobody else does so first.
+     * The list of expected members as read from the record, for a compare-and-set with {@link #replace}.
      *
-     * @param version of the record; 0 for none
+     * @param version the record's version, or 0 if it does not exist
      */
     public record Known(long version, List<ExpectedMember> members) {
         public Optional<ExpectedMember> at(PeerAddress address) {
@@ -60,7 +64,7 @@ public final class ExpectedMembers {
                     .findFirst();
         }
 
-        /** The same but for {@code member}, who comes as {@code changed}, or not at all where that is null. */
+        /** Returns the list with {@code member} replaced by {@code changed}, or removed if {@code changed} is null. */
         public List<ExpectedMember> with(ExpectedMember member, @Nullable ExpectedMember changed) {
             Stream<ExpectedMember> others = members.stream().filter(each -> each.id() != member.id());
             return Stream.concat(others, Stream.ofNullable(changed)).toList();
@@ -73,7 +77,10 @@ public final class ExpectedMembers {
                 .orElse(new Known(0, List.of()));
     }
 
-    /** Completes with false, and nothing has changed, where {@code before} is not so any more. */
+    /**
+     * Replaces the list of expected members. Completes with false, and changes nothing, if the record has changed since
+     * {@code before}.
+     */
     public CompletableFuture<Boolean> replace(Known before, List<ExpectedMember> after) {
         List<Change> changes = new ArrayList<>();
         changes.add(new Change(RECORD, after.isEmpty() ? null : encoded(after)));
@@ -86,7 +93,10 @@ public final class ExpectedMembers {
         return records.commit(new SystemTxn(List.of(new Condition(RECORD, before.version())), changes));
     }
 
-    /** Takes in who answers, where this member leads, and forgets who has become what it was to be. Every now and then. */
+    /**
+     * On the leader, adds and promotes expected members that respond, and removes finished ones from the list. Call it
+     * periodically.
+     */
     public void tick() {
         Known known = in(records);
         List<ExpectedMember> all = replication.status().isLeader() ? known.members() : List.of();
@@ -113,10 +123,10 @@ public final class ExpectedMembers {
                 return;
             }
             if (attributes.of(each.id()).joining()) {
-                continue; // whoever let it in sees it through
+                continue; // the join procedure that admitted it completes the change
             }
             if (member != null && !mayVoteSoon(member)) {
-                continue; // the group would wait for it in vain, and so would who comes after it
+                continue; // the promotion would time out and delay later changes
             }
             if (member != null) {
                 underWay = followed(each, new MemberChange.Promote(each.id()));
@@ -146,7 +156,7 @@ public final class ExpectedMembers {
         });
     }
 
-    /** It says its name itself when it is in. */
+    /** Returns a learner with a provisional name. The member announces its real name after it has joined. */
     private static Member member(ExpectedMember expected, String name) {
         return new Member(expected.id(), name, expected.address(), true);
     }
@@ -168,7 +178,7 @@ public final class ExpectedMembers {
                 .toList();
     }
 
-    /** A line that cannot be read says nothing: members are looked after all the same. */
+    /** Parses one line. A malformed line is ignored, so that membership management continues. */
     private static Optional<ExpectedMember> decoded(String line) {
         String[] words = line.split(" ");
         try {

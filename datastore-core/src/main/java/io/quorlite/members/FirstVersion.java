@@ -16,12 +16,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives a cluster that begins its version: this release, once all its members have said that they run it. If some members
- * run an older release, the cluster starts at the oldest release and is upgraded like any other. Runs on the leader, and
- * on a member that founded the cluster alone. Thread-safe.
+ * Sets a new cluster's initial version: this release, once all members have reported that they run it. If some members
+ * run an older release, the cluster starts at the oldest release and is upgraded like any other. Runs on the leader,
+ * and on a member that founded the cluster alone. Thread-safe.
  */
 final class FirstVersion {
-    /** So long members are asked before they are asked again. Who has the question and is silent twice does not know it. */
+    /**
+     * The timeout of one version request. A member that has the request in its log but misses two in a row is taken to
+     * run release 0.1.
+     */
     private static final Duration PATIENCE = Duration.ofSeconds(5);
 
     private static final Logger log = LoggerFactory.getLogger(FirstVersion.class);
@@ -40,16 +43,16 @@ final class FirstVersion {
         this.call = call;
     }
 
-    /** Does what is to be done next, if nothing is under way. To be called again until the cluster has a version. */
+    /** Takes the next step, unless one is in progress. Call it repeatedly until the cluster has a version. */
     void look() {
         if ((version.isFromTheBeginning() || !isSomebodyAway()) && busy.compareAndSet(false, true)) {
-            // Who began alone has written as this release since, also where others have come meanwhile.
+            // A sole founder has used this release's commands from the start, even if other members have joined since.
             CompletableFuture<?> step = version.isFromTheBeginning() ? give(Release.THIS) : ask();
             var unused = step.whenComplete((done, failure) -> busy.set(false));
         }
     }
 
-    /** Then there is no use in asking: each question and its answers stay in the log. */
+    /** Returns whether any member is unreachable. A version request would then only add useless entries to the log. */
     private boolean isSomebodyAway() {
         return replication.progress().stream().anyMatch(member -> member.silentMillis() > RoleView.OFFLINE_MILLIS_MIN);
     }

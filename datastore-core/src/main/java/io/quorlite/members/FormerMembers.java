@@ -20,12 +20,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ends what removed members had in the cluster's own records. Who removes a member does it at once; where
- * that one died in between, the next leader finds it: the log says who was removed, so nothing else has to
- * be remembered. Thread-safe; nothing blocks.
+ * Deletes the system records of removed members. The leader does this immediately after a removal. If it fails first,
+ * the next leader finishes the work: the Raft log lists the removed members, so no other state is needed. Thread-safe;
+ * no method blocks.
  */
 public final class FormerMembers {
-    /** So many transactions follow each other; what is left then waits for the next look. */
+    /** The limit on consecutive cleanup transactions. Remaining work waits for the next tick. */
     private static final int TRANSACTIONS_MAX = 100;
 
     private static final Logger log = LoggerFactory.getLogger(FormerMembers.class);
@@ -37,7 +37,9 @@ public final class FormerMembers {
     private final AtomicBoolean due = new AtomicBoolean(true);
     private volatile Set<Long> seen = Set.of();
 
-    /** @param executor where looks go on that a commit was waited for */
+    /**
+     * @param executor continues the cleanup after each commit
+     */
     public FormerMembers(Replication replication, ClusterRecords records, Executor executor) {
         this.replication = replication;
         this.records = records;
@@ -50,15 +52,12 @@ public final class FormerMembers {
         due.set(true);
     }
 
-    /** Records changed. */
+    /** Marks a cleanup check as due. Call it after system records have changed. */
     public void changed() {
         due.set(true);
     }
 
-    /**
-     * Looks whether something is left, where this member leads and something has
-     * changed since. To be called every now and then.
-     */
+    /** On the leader, starts a cleanup if the records or the removed members have changed. Call it periodically. */
     public void tick() {
         if (!replication.status().isLeader()) {
             return;
@@ -75,8 +74,8 @@ public final class FormerMembers {
     }
 
     /**
-     * Completes when nothing is left, or never mind why not: then it is done by a
-     * later {@link #tick}, of this leader or the next.
+     * Cleans up after removed members. The future never fails: after an error, a later {@link #tick} on this or the
+     * next leader retries.
      */
     public CompletableFuture<Void> clear() {
         return clear(TRANSACTIONS_MAX).exceptionally(failure -> {
@@ -90,7 +89,7 @@ public final class FormerMembers {
         List<Change> left;
         try {
             left = left();
-        } catch (RuntimeException e) { // of a record that cannot be read; no reason to stop serving
+        } catch (RuntimeException e) { // an unreadable record is no reason to stop serving
             log.error("what removed members had cannot be cleared", e);
             return CompletableFuture.completedFuture(null);
         }

@@ -10,9 +10,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
 /**
- * Whose disks are full, as members tell each other by records of the cluster. One full disk is its member's
- * affair. Once no majority has room, nobody may let the data grow: a log that no majority can take any more
- * would take no deletion either. Thread-safe.
+ * Tracks which members' disks are full, through system records. A single full disk affects only its member. Once no
+ * quorum has free space, all members must reject growth: if no quorum could append to the log, deletions could not
+ * commit either. Thread-safe.
  */
 public final class FullDisks implements MemberBelongings {
     private static final String PREFIX = "disk-full/";
@@ -23,19 +23,24 @@ public final class FullDisks implements MemberBelongings {
     private final AtomicBoolean telling = new AtomicBoolean();
     private volatile boolean majority;
 
-    /** @param full whether this member's disk is */
+    /**
+     * @param full whether this member's disk is full
+     */
     public FullDisks(Replication replication, ClusterRecords records, BooleanSupplier full) {
         this.replication = replication;
         this.records = records;
         this.full = full;
     }
 
-    /** Whether so many voters have full disks that no majority has room. */
+    /** Returns whether so many voters have full disks that no quorum has free space. */
     public boolean isMajority() {
         return majority;
     }
 
-    /** Tells the others what has changed here, and looks at what they have told. Every now and then. */
+    /**
+     * Publishes this member's disk state if it changed, and reevaluates the other members' states. Call it
+     * periodically.
+     */
     public void tick() {
         List<Member> members = replication.members();
         long voters = members.stream().filter(member -> !member.learner()).count();
@@ -48,7 +53,7 @@ public final class FullDisks implements MemberBelongings {
         if (now != isFull(self) && telling.compareAndSet(false, true)) {
             SystemTxn.Change change = new SystemTxn.Change(name(self), now ? Bytes.utf8("full") : null);
             var unused = records.commit(new SystemTxn(List.of(), List.of(change)))
-                    .whenComplete((done, failure) -> telling.set(false)); // if it failed, the next look tries again
+                    .whenComplete((done, failure) -> telling.set(false)); // the next tick retries after a failure
         }
     }
 

@@ -16,9 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has a member give up what others can do for it before it stops: leadership first, then its vote, if
- * there is somebody to take it. What it asked for is in its attributes as {@code stopping}, and taken back
- * at its next start. Thread-safe; nothing blocks.
+ * Hands over a member's duties before it stops: first leadership, then its voter role if another member can take it.
+ * The request is stored as the member attribute {@code stopping}, which is cleared at the next start. Thread-safe; no
+ * method blocks.
  */
 public final class Handover {
     private static final Logger log = LoggerFactory.getLogger(Handover.class);
@@ -34,11 +34,13 @@ public final class Handover {
     private final ScheduledExecutorService timer;
     private final LongSupplier nanoClock;
 
-    private volatile boolean settled; // that this life is not one that stops
+    private volatile boolean settled; // the previous run's "stopping" attribute is cleared
     private volatile boolean settling;
     private volatile boolean handingOver;
 
-    /** @param rolesAreKept whether a leader would move the vote */
+    /**
+     * @param rolesAreKept whether automatic role management is enabled, so that the leader would promote a replacement
+     */
     public Handover(
             String name,
             Replication replication,
@@ -57,7 +59,8 @@ public final class Handover {
     }
 
     /**
-     * Completes, never with a failure, when there is nothing left to hand over, or nobody to take it, or time is up.
+     * Starts the handover. The future never fails; it completes when the handover is done, no member can take over, or
+     * time is up.
      */
     public CompletableFuture<Void> begin(Duration longest) {
         handingOver = true;
@@ -110,7 +113,10 @@ public final class Handover {
         return done;
     }
 
-    /** What a follower can know of candidates: whether they have caught up knows the leader. */
+    /**
+     * Returns whether a learner is eligible to become a voter. Only the leader knows whether that learner has also
+     * caught up.
+     */
     private boolean hasSuccessor() {
         return members().stream().anyMatch(m -> m.learner() && mayVote(attributes.of(m.id())));
     }
@@ -156,7 +162,10 @@ public final class Handover {
         });
     }
 
-    /** Takes back what an earlier life asked for. To be called again and again while a leader is known. */
+    /**
+     * Clears the {@code stopping} attribute left by the previous process run. Call it periodically while a leader is
+     * known.
+     */
     public void settle() {
         if (settled || settling || handingOver) {
             return;

@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What whoever runs the cluster keeps of its members in system records, certificates say, and how that
- * ends with them. Thread-safe; does not block.
+ * A cleanup of per-member system records, such as certificates, after members are removed. Implementations must be
+ * thread-safe and must not block.
  */
 @FunctionalInterface
 public interface MemberBelongings {
     /**
-     * What is still to be changed so that nothing is left of {@code formerMembers}, by id; of no record twice, and the
-     * most urgent first. Empty once all that was committed: it is asked until then.
+     * Returns the changes still needed to clean up after the members with the given ids: at most one per record, most
+     * urgent first. Called repeatedly until it returns an empty list.
      */
     List<SystemTxn.Change> leftOf(Set<Long> formerMembers);
 }

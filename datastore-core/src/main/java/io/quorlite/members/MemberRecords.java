@@ -9,7 +9,7 @@ import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
-/** The system records that say what members are like. Thread-safe. */
+/** Reads and writes the system records that hold member attributes. Thread-safe. */
 public final class MemberRecords {
     private final ClusterRecords records;
     private final UnreadableRecords unreadable = new UnreadableRecords();
@@ -18,12 +18,12 @@ public final class MemberRecords {
         this.records = records;
     }
 
-    /** An id as the names of records have it. */
+    /** Formats a member id for use in record names. */
     static String hex(long memberId) {
         return String.format(Locale.ROOT, "%016x", memberId);
     }
 
-    /** What this member knows of another, or itself. */
+    /** Returns a member's attributes from the local records, or {@code MemberAttributes.NONE} if it has none. */
     public MemberAttributes of(long memberId) {
         return records.get(MemberAttributes.recordName(memberId))
                 .map(this::decoded)
@@ -31,8 +31,8 @@ public final class MemberRecords {
     }
 
     /**
-     * Writes what {@code change} makes of the attributes as they are known here, unless that is what they are.
-     * Completes with false, and without a change, if they were not what they are known as.
+     * Applies {@code change} to a member's locally known attributes and commits the result if it differs. Completes
+     * with false, and changes nothing, if the local record was stale.
      */
     CompletableFuture<Boolean> change(long memberId, UnaryOperator<MemberAttributes> change) {
         String name = MemberAttributes.recordName(memberId);
@@ -47,12 +47,15 @@ public final class MemberRecords {
                 List.of(new SystemTxn.Change(name, after.encode()))));
     }
 
-    /** Pins a member to a vote, as an operator does. */
+    /**
+     * Sets a member's requested role to voter, as an operator's role assignment does. Completes with false on a
+     * conflict.
+     */
     public CompletableFuture<Boolean> wishForVote(long memberId) {
         return change(memberId, known -> known.wishing(Role.VOTER));
     }
 
-    /** What cannot be read says nothing: roles are given all the same. */
+    /** Decodes the attributes. An unreadable record counts as no attributes, so that role management continues. */
     private MemberAttributes decoded(SystemRecord record) {
         return unreadable.tried(record, MemberAttributes::decode).orElse(MemberAttributes.NONE);
     }

@@ -6,17 +6,17 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
- * What a member tells of its program, in a record of its own: its release, and behind a blank the number that it was last
- * asked with.
+ * A member's version report, stored in its own system record: its release, then a space and the number of the version
+ * request that it last responded to.
  *
- * @param answered 0 for none
+ * @param answered the request number, or 0 if there is none
  */
 record MemberRelease(Release release, long answered) {
     static String recordName(long memberId) {
         return "version/member/" + MemberRecords.hex(memberId);
     }
 
-    /** Empty for a member that never told anything, or in a form that this program does not know. */
+    /** Returns a member's report, or empty if it never reported or the format is unknown. */
     static Optional<MemberRelease> of(ClusterRecords records, long memberId) {
         return records.get(recordName(memberId)).flatMap(MemberRelease::decode);
     }

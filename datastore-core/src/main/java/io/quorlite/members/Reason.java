@@ -2,7 +2,7 @@ package io.quorlite.members;
 
 import java.util.concurrent.CompletionException;
 
-/** Says for a log line why a future failed. Pure. */
+/** Formats the cause of a future's failure for a log message. Pure. */
 final class Reason {
     private Reason() {}
 

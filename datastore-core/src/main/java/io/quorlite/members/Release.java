@@ -7,21 +7,23 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A version as far as members care: patches of one release understand each other whole. Members of neighbouring releases
- * work together, see {@link ClusterVersion}. Text such as {@code 0.2}.
+ * A release version without the patch number, such as {@code 0.2}. All patch versions of a release are fully
+ * compatible. Members of adjacent releases can work together; see {@link ClusterVersion}.
  */
 public record Release(int major, int minor) implements Comparable<Release> {
-    /** This program's; the same as in the poms. */
+    /** This binary's release. It must match the version in the poms. */
     public static final Release THIS = new Release(0, 3);
 
-    /** The one that wrote nothing of versions: who says nothing is of it. */
+    /**
+     * The first release. It records no versions, so a member or cluster without a version record is assumed to run it.
+     */
     public static final Release FIRST = new Release(0, 1);
 
     private static final Pattern VERSION = Pattern.compile("(\\d{1,6})\\.(\\d{1,6})(?:[.-].*)?");
     private static final Comparator<Release> ORDER =
             Comparator.comparingInt(Release::major).thenComparingInt(Release::minor);
 
-    /** Of a version such as {@code 0.2.1-SNAPSHOT}; empty for what is none. */
+    /** Parses a version such as {@code 0.2.1-SNAPSHOT}. Returns empty if the string is not a version. */
     public static Optional<Release> of(String version) {
         Matcher numbers = VERSION.matcher(version);
         return numbers.matches()
@@ -29,7 +31,10 @@ public record Release(int major, int minor) implements Comparable<Release> {
                 : Optional.empty();
     }
 
-    /** What keeps a member of this release out of a cluster whose version is {@code cluster}, in a sentence; or null. */
+    /**
+     * Returns a message that explains why this release cannot run in a cluster of version {@code cluster}, or null if
+     * it can.
+     */
     public @Nullable String obstacle(Release cluster) {
         if (compareTo(cluster) < 0) {
             return "version " + this + " does not understand the data of a cluster of version " + cluster

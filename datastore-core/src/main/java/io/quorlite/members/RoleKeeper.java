@@ -23,30 +23,33 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives members their roles while this one leads: looks at them every now and then, asks the {@link RolePlanner} for
- * the next change, and has the group make it; one at a time, each from a fresh look.
+ * Manages member roles while this member is the leader. It periodically asks the {@link RolePlanner} for the next
+ * change and executes it. Changes run one at a time, each planned from the current state.
  *
- * <p>A change that fails puts its member aside for a while, longer each time: who cannot be given a
- * vote must not keep the next candidate from it.
+ * <p>If a change fails, its member is skipped with exponential backoff, so that a member that cannot be promoted does
+ * not block the next candidate.
  *
- * <p>Thread-safe; nothing blocks. One lock guards all state; the replicated log is not touched while it is held.
+ * <p>Thread-safe; no method blocks. One lock guards all state; it is never held while calling the Raft log.
  */
 public final class RoleKeeper {
-    /** A voter that goes silent is noticed at most that much later than the bound of {@link RoleView}. */
+    /**
+     * The polling interval. An unreachable voter is noticed at most this long after the offline timeout of
+     * {@link RoleView}.
+     */
     public static final long TICK_MILLIS = 500;
 
     static final long ASIDE_MILLIS_MIN = 1_000;
     static final long ASIDE_MILLIS_MAX = 60_000;
 
-    /** While somebody else changes members. */
+    /** The retry delay while another membership change is in progress. */
     private static final long PAUSE_MILLIS = 250;
 
-    /** Stands for the plan itself where that failed. */
+    /** The pseudo member id under which the backoff of planning as a whole is stored. */
     private static final long NOBODY = 0;
 
     private static final Logger log = LoggerFactory.getLogger(RoleKeeper.class);
 
-    /** Of a member whose change failed: until when it is left alone, and for how long the next time. */
+    /** A member's backoff after a failed change: when it ends, and how long the next one lasts. */
     private record Aside(long untilMillis, long nextMillis) {}
 
     private final String name;
@@ -65,13 +68,13 @@ public final class RoleKeeper {
     private boolean leads;
     private long leadsSinceMillis;
     private boolean busy;
-    private boolean again; // something happened while a change was under way
+    private boolean again; // another check is due after the current change
 
     /**
-     * @param configured null to leave roles alone
-     * @param unrelated whether a change failed for a reason that has nothing to do with
-     *     its member: much else is under way, say
-     * @param executor where looks are made that something asks for in a thread of the log
+     * @param configured the configured targets, or null to disable role management
+     * @param unrelated tests whether a change failed for a reason unrelated to its member, such as another change in
+     *     progress
+     * @param executor runs the checks that are triggered from Raft threads
      */
     public RoleKeeper(
             String name,
@@ -94,7 +97,7 @@ public final class RoleKeeper {
         this.nanoClock = nanoClock;
     }
 
-    /** This member leads now. */
+    /** Starts managing roles because this member became the leader. */
     public void promote() {
         synchronized (lock) {
             leads = true;
@@ -110,7 +113,10 @@ public final class RoleKeeper {
         }
     }
 
-    /** The targets that hold: the record's before the configured ones. Empty where roles are left alone. */
+    /**
+     * Returns the effective targets: those in the system record, or else the configured ones. Empty if role management
+     * is disabled.
+     */
     public Optional<RoleTargets> targets() {
         if (configured == null) {
             return Optional.empty();
@@ -120,7 +126,10 @@ public final class RoleKeeper {
                 .orElse(configured));
     }
 
-    /** Something changed that roles depend on. Any thread, also one that holds locks of the log. */
+    /**
+     * Schedules a check because state that affects roles has changed. Safe on any thread, even one that holds Raft
+     * locks.
+     */
     public void wake() {
         try {
             executor.execute(this::look);
@@ -129,7 +138,7 @@ public final class RoleKeeper {
         }
     }
 
-    /** Looks at the members and begins the next change, if one is due and none is under way. */
+    /** Checks the members and starts the next role change, if one is needed and none is in progress. */
     public void look() {
         Optional<RoleTargets> targets = targets();
         if (targets.isEmpty() || !mayBegin()) {
@@ -168,7 +177,7 @@ public final class RoleKeeper {
         }
     }
 
-    /** The change that is under way now; null if there is nothing to do. */
+    /** Starts the next change and returns its future, or returns null if there is nothing to do. */
     private @Nullable CompletableFuture<?> next(RoleTargets targets) {
         List<RoleMember> members = view.members().stream().map(this::considered).toList();
         OptionalLong successor = RolePlanner.successor(members);
@@ -214,7 +223,8 @@ public final class RoleKeeper {
     }
 
     /**
-     * A member that was put aside is no candidate; and nobody is offline for a leader that has just begun to listen.
+     * Adjusts the planner's input: a learner in backoff is not a candidate, and a newly elected leader treats no voter
+     * as offline.
      */
     private RoleMember considered(RoleMember m) {
         boolean online = m.online() || listensSinceShortly() && m.role() == Role.VOTER;
@@ -233,9 +243,9 @@ public final class RoleKeeper {
     }
 
     /**
-     * The label goes first where a vote is taken, and last where one is given: so it says what becomes of the
-     * member, and that a newcomer has arrived only when it has. Where somebody else changed the attributes
-     * meanwhile, nothing more is done: the next look sees why.
+     * Executes a role change. The role label is written before a demotion and after a promotion. It therefore shows a
+     * demoted member's future role, and marks a joining member as joined only after its promotion. If the attributes
+     * changed concurrently, the change stops and the next check plans again.
      */
     private CompletableFuture<?> make(RoleChange change, Role before) {
         long id = change.memberId();
@@ -268,7 +278,8 @@ public final class RoleKeeper {
 
     private void failed(long memberId, Throwable failure) {
         if (unrelated.test(failure)) {
-            // Somebody else changes members. That is no fault of this one, and no reason to prefer another.
+            // Another membership change is in progress. That is not this member's fault, so pause without penalizing
+            // the member.
             log.info("{} leaves {} for later: {}", name, view.nameOf(memberId), Reason.of(failure));
             pause();
             return;

@@ -13,27 +13,31 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The members as the leader sees them: the group's configuration, how far each has come,
- * and what the records say of it. Thread-safe.
+ * The leader's view of the members, combining the Raft configuration, replication progress and member attributes.
+ * Thread-safe.
  */
 public final class RoleView {
     /**
-     * Who was not heard for this long is offline: well above the election timeout, for a voter that pauses is no reason
-     * to move its vote, and well below the patience of whoever waits for the replacement.
+     * The minimum time without a response after which a member counts as offline. It is well above the election
+     * timeout, so that a brief pause does not demote a voter, and well below the timeout of callers that wait for a
+     * replacement.
      */
     static final long OFFLINE_MILLIS_MIN = 3_000;
 
-    /** With election timeouts that are larger than usual it is longer. */
+    /** The offline timeout in election timeouts, which applies if it exceeds {@link #OFFLINE_MILLIS_MIN}. */
     static final int OFFLINE_ELECTION_TIMEOUTS = 4;
 
-    /** Who lacks no more entries than this has caught up: they are a moment's work. */
+    /** The maximum lag, in entries, at which a member counts as caught up. */
     static final long CAUGHT_UP_LAG_ENTRIES = 1_000;
 
     private final Replication replication;
     private final MemberRecords records;
     private final long offlineMillis;
 
-    /** By the id of a newcomer: how long this leader's log was when it first saw it as a member. */
+    /**
+     * The index that each joining member must reach: the end of this leader's log when it first saw the member. Keyed
+     * by member id.
+     */
     private final ConcurrentHashMap<Long, Long> goals = new ConcurrentHashMap<>();
 
     public RoleView(Replication replication, MemberRecords records, long electionMillis) {
@@ -46,15 +50,18 @@ public final class RoleView {
         return offlineMillis;
     }
 
-    /** All members, by id; empty where this member does not lead. */
+    /** Returns all members, sorted by id, or an empty list if this member is not the leader. */
     public List<RoleMember> members() {
         return members(offlineMillis);
     }
 
-    /** The same, of whom those are online that answered during the last {@code heardWithinMillis}. */
+    /**
+     * Works like {@link #members()}, but counts a member as online only if it responded within the last
+     * {@code heardWithinMillis} ms.
+     */
     public List<RoleMember> members(long heardWithinMillis) {
         List<Member> configured = replication.members();
-        ReplicationStatus status = replication.status(); // after the members: its log holds what made them such
+        ReplicationStatus status = replication.status(); // read second, so that its log covers this configuration
         List<MemberProgress> progress = replication.progress();
         if (!status.isLeader() || progress.isEmpty()) {
             goals.clear();
@@ -72,7 +79,7 @@ public final class RoleView {
         return new ArrayList<>(members.values());
     }
 
-    /** How people call a member; one that is out of the group has its id only. */
+    /** Returns a member's name, or its id in hex if it is not in the Raft group. */
     public String nameOf(long memberId) {
         return replication.members().stream()
                 .filter(member -> member.id() == memberId)
@@ -99,8 +106,8 @@ public final class RoleView {
     }
 
     /**
-     * Few entries are a moment's work for one that has the rest; a newcomer to a
-     * small cluster may lack few, and have nothing.
+     * Returns whether a member has caught up. A joining member must also reach its goal index: in a short log it could
+     * lag little and yet have no data.
      */
     private boolean hasCaughtUp(MemberProgress progress, boolean joining, ReplicationStatus status) {
         long goal = status.commitIndex() - CAUGHT_UP_LAG_ENTRIES;

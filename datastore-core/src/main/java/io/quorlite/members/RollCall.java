@@ -16,9 +16,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks all members at once whether they can load a backup, by records of the cluster. One of a version that could not
- * does not know the question, and its silence says so: nothing that it would not understand may come into the log.
- * Thread-safe.
+ * The preflight check of a restore, which asks all members through system records whether they can load a backup. A
+ * member of a release without cluster restore never responds. This shows that restore entries, which it would not
+ * understand, must not enter the log. Thread-safe.
  */
 public final class RollCall {
     private static final String CALL = "restore/call";
@@ -28,15 +28,15 @@ public final class RollCall {
     private final ClusterRecords records;
     private final Function<Question, String> obstacle;
     private final Executor executor;
-    private volatile String answered = ""; // the call, so that each is answered once
+    private volatile String answered = ""; // the last request handled, to respond only once
 
     /**
-     * What is asked.
+     * A preflight request.
      *
-     * @param number another one for each call
-     * @param bytes how long the backup is
-     * @param schema the version of its tables
-     * @param indexBytes the heap that its key index takes; 0 if release 0.2 asks, which also ignores this number
+     * @param number unique for each request
+     * @param bytes the backup's size
+     * @param schema the backup's schema version
+     * @param indexBytes the heap that the backup's key index needs; release 0.2 omits this (read as 0) and ignores it
      */
     public record Question(long number, long bytes, long schema, long indexBytes) {
         private String text() {
@@ -54,8 +54,8 @@ public final class RollCall {
     }
 
     /**
-     * @param obstacle what keeps this member from loading such a backup; empty for nothing
-     * @param executor answers, as records must not be changed by who is told of them
+     * @param obstacle returns the reason why this member cannot load the backup, or an empty string if it can
+     * @param executor writes the responses, because a record listener must not change records itself
      */
     public RollCall(
             Replication replication, ClusterRecords records, Function<Question, String> obstacle, Executor executor) {
@@ -65,17 +65,17 @@ public final class RollCall {
         this.executor = executor;
     }
 
-    /** Calls all members. Completes when the call is in the log. */
+    /** Publishes the request to all members. Completes when it is committed. */
     public CompletableFuture<Void> call(Question question) {
         return change(Bytes.utf8(question.text()));
     }
 
-    /** Whether this is still what members are asked: another one may have called since, and they answer that. */
+    /** Returns whether this is still the current request. Another member's request may have replaced it. */
     public boolean isAsked(Question question) {
         return records.get(CALL).map(RollCall::text).orElse("").equals(question.text());
     }
 
-    /** Leaves nothing of a call and its answers. */
+    /** Deletes the request and its responses. */
     public CompletableFuture<Void> end() {
         return change(null);
     }
@@ -89,7 +89,10 @@ public final class RollCall {
         return records.commit(new SystemTxn(List.of(), changes)).thenApply(done -> null);
     }
 
-    /** What members have answered, by id; empty for one that can. */
+    /**
+     * Returns the responses so far by member id: the reason why the member cannot load the backup, or an empty string
+     * if it can.
+     */
     public Map<Long, String> answers(Question question) {
         String start = question.number() + " ";
         Map<Long, String> answers = new TreeMap<>();
@@ -102,7 +105,7 @@ public final class RollCall {
         return answers;
     }
 
-    /** Records changed: answers where there is a new call. */
+    /** Responds if there is a new request. Call it after system records have changed. */
     public void changed() {
         SystemRecord call = records.get(CALL).orElse(null);
         if (call != null && !text(call).equals(answered)) {
@@ -117,7 +120,8 @@ public final class RollCall {
         SystemTxn.Condition stillAsked = new SystemTxn.Condition(CALL, call.version());
         SystemTxn.Change answer =
                 new SystemTxn.Change(nameOf(replication.status().memberId()), Bytes.utf8(text));
-        var unused = records.commit(new SystemTxn(List.of(stillAsked), List.of(answer))); // silence says enough
+        // a lost response counts as not responding
+        var unused = records.commit(new SystemTxn(List.of(stillAsked), List.of(answer)));
     }
 
     private static String nameOf(long memberId) {

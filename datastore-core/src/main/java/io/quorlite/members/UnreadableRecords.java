@@ -8,13 +8,18 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads records that somebody else wrote, and complains once of each that it cannot read. Thread-safe. */
+/** Decodes system records, and logs one warning for each record version that cannot be decoded. Thread-safe. */
 final class UnreadableRecords {
     private static final Logger log = LoggerFactory.getLogger(UnreadableRecords.class);
 
-    private final ConcurrentSkipListMap<String, Long> complained = new ConcurrentSkipListMap<>(); // name, version
+    // last version logged, by record name
+    private final ConcurrentSkipListMap<String, Long> complained = new ConcurrentSkipListMap<>();
 
-    /** @param decode throws IllegalArgumentException for what it cannot read */
+    /**
+     * Returns the decoded record, or empty if it is unreadable.
+     *
+     * @param decode throws {@code IllegalArgumentException} for an unreadable value
+     */
     <T> Optional<T> tried(SystemRecord record, Function<Bytes, T> decode) {
         try {
             return Optional.of(decode.apply(record.value()));

@@ -17,9 +17,10 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Raises the cluster's version to this release once all members have said that they run it. What they told earlier is no
- * proof, as one may have gone back to an older program since. So they are asked anew, by a record with a number, which each
- * writes beside its release. An older program does not know the question, and its silence says so. Thread-safe.
+ * Raises the cluster version to this release once all members confirm that they run it. Earlier reports are no proof,
+ * because a member may have been downgraded since. So this class writes a request record with a fresh number, which
+ * each member copies into its version report. A member that is too old to know the request does not respond.
+ * Thread-safe.
  */
 final class VersionCall {
     static final String RECORD = "version/call";
@@ -32,10 +33,11 @@ final class VersionCall {
     private final AtomicReference<@Nullable Question> current = new AtomicReference<>();
 
     /**
-     * What became of it.
+     * The result of a version request.
      *
-     * @param done whether the cluster is at this release, or a later one
-     * @param silent who has not said that it runs it. Nobody, and not done: another member asked at the same time
+     * @param done whether the cluster version is now this release or a later one
+     * @param silent the members that did not confirm this release. If empty while {@code done} is false, another member
+     *     made a concurrent request
      */
     record Answer(boolean done, List<Member> silent) {}
 
@@ -57,7 +59,9 @@ final class VersionCall {
         }
     }
 
-    /** @param random numbers that no other member draws again */
+    /**
+     * @param random generates request numbers that differ from those of other members
+     */
     VersionCall(
             Replication replication,
             ClusterRecords records,
@@ -71,7 +75,7 @@ final class VersionCall {
         this.nanoClock = nanoClock;
     }
 
-    /** The number that members are asked with now; 0 for none. */
+    /** Returns the number of the current version request, or 0 if there is none. */
     static long asked(ClusterRecords records) {
         return records.get(RECORD).map(VersionCall::number).orElse(0L);
     }
@@ -80,7 +84,10 @@ final class VersionCall {
         return Long.parseLong(new String(call.value().unsafeArray(), StandardCharsets.UTF_8));
     }
 
-    /** Asks, and waits no longer than {@code patience} for the answers. Where that is under way, for those. */
+    /**
+     * Sends a version request and waits at most {@code patience} for the responses. Joins the request in progress, if
+     * there is one.
+     */
     CompletableFuture<Answer> ask(Duration patience) {
         long number = Math.max(1, random.getAsLong() >>> 1);
         Question question = new Question(number, nanoClock.getAsLong() + patience.toNanos());
@@ -105,7 +112,7 @@ final class VersionCall {
         }
     }
 
-    /** Where no answer can be heard: ends what has waited long enough. On the thread of {@link #tick}. */
+    /** Fails an overdue request while there is no leader. Call it on the same thread as {@link #tick}. */
     void tickWithoutLeader() {
         Question question = current.get();
         if (question != null && question.step == Step.LISTENING && isOverdue(question)) {
@@ -115,7 +122,7 @@ final class VersionCall {
         }
     }
 
-    /** What is asked from now on fails by itself, as records do. */
+    /** Fails the current request. Later requests fail on their own, because their record operations do. */
     void stop(Exception reason) {
         Question question = current.getAndSet(null);
         if (question != null) {
@@ -123,12 +130,12 @@ final class VersionCall {
         }
     }
 
-    /** Whether nobody waits for answers. */
+    /** Returns whether no request is in progress. */
     boolean isOver() {
         return current.get() == null;
     }
 
-    /** Looks whether all have answered. To be called every now and then, on one thread. */
+    /** Checks whether all members have responded, and raises the version if so. Call it periodically, on one thread. */
     void tick() {
         Question question = current.get();
         if (question == null || question.step != Step.LISTENING) {
@@ -154,7 +161,10 @@ final class VersionCall {
         }
     }
 
-    /** Where something else happened it changes nothing, and the next look sees what. */
+    /**
+     * Returns the transaction that raises the version. It is a no-op if the request or version changed, which the next
+     * tick detects.
+     */
     private SystemTxn raising(SystemRecord call) {
         return new SystemTxn(
                 List.of(new Condition(RECORD, call.version()), version.unchanged()),

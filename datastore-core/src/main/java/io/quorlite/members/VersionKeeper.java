@@ -17,15 +17,15 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /**
- * Tells the others which release this member runs, and gives the cluster its version: this release where it begins with it,
- * and later when somebody asks for that and all members run it. Thread-safe; nothing blocks.
+ * Publishes this member's release and maintains the cluster version. It sets a new cluster's initial version, and
+ * raises the version on request if all members run this release. Thread-safe; no method blocks.
  */
 public final class VersionKeeper implements MemberBelongings {
     public static final long TICK_MILLIS = 100;
 
     private static final int ATTEMPTS_MAX = 5;
 
-    /** Ticks without a look where the last one left nothing to do. What matters comes with a record that changes. */
+    /** The number of ticks to skip after a check found nothing to do. A record change ends the pause early. */
     private static final int REST_TICKS = 10;
 
     private final Replication replication;
@@ -37,12 +37,12 @@ public final class VersionKeeper implements MemberBelongings {
     private final FirstVersion first;
     private final AtomicBoolean telling = new AtomicBoolean();
     private volatile boolean changed = true;
-    private int rest; // the ticking thread's
+    private int rest; // used only by the ticking thread
 
     /**
-     * @param founding whether this is one of the first members of its cluster, and that had no version when it looked last
-     * @param given is told of the version that the cluster has, again and again
-     * @param random numbers that no other member draws again
+     * @param founding whether this is an initial member of a cluster that had no version at the last check
+     * @param given receives the cluster version, repeatedly
+     * @param random generates request numbers that differ from those of other members
      */
     public VersionKeeper(
             Replication replication,
@@ -62,8 +62,8 @@ public final class VersionKeeper implements MemberBelongings {
     }
 
     /**
-     * Brings the cluster to this release. Fails as {@link ReplicationException.Kind#MEMBERSHIP} where a member does not say
-     * within {@code patience} that it runs it.
+     * Raises the cluster version to this release. Fails with {@link ReplicationException.Kind#MEMBERSHIP} if any member
+     * does not confirm within {@code patience} that it runs this release.
      */
     public CompletableFuture<Void> raise(Duration patience) {
         return raise(patience, ATTEMPTS_MAX);
@@ -89,28 +89,28 @@ public final class VersionKeeper implements MemberBelongings {
         return new ReplicationException(ReplicationException.Kind.MEMBERSHIP, reason);
     }
 
-    /** A record of the cluster changed: the next tick looks. */
+    /** Makes the next tick run a check. Call it after system records have changed. */
     public void changed() {
         changed = true;
     }
 
-    /** To be called every {@link #TICK_MILLIS}, on one thread. */
+    /** Runs a check if one is due. Call it every {@link #TICK_MILLIS}, on one thread. */
     public void tick() {
         if (rest > 0 && !changed) {
             rest--;
             return;
         }
-        changed = false; // first: what changes from here on is looked at by the next
+        changed = false; // reset first, so that a concurrent change triggers the next tick
         rest = look() ? REST_TICKS : 0;
     }
 
-    /** Whether nothing is left to do. */
+    /** Publishes this member's release and advances any version request. Returns true if nothing is left to do. */
     private boolean look() {
         ReplicationStatus status = replication.status();
         long self = status.memberId();
         if (status.leaderId() == 0 || replication.members().stream().noneMatch(member -> member.id() == self)) {
             call.tickWithoutLeader();
-            return false; // no leader, or a newcomer that was not let in yet
+            return false; // no leader, or this member has not been added yet
         }
         boolean told = tell(self);
         if (version.isSaid()) {
@@ -125,12 +125,12 @@ public final class VersionKeeper implements MemberBelongings {
         return told && version.isSaid() && !founding.getAsBoolean() && call.isOver();
     }
 
-    /** Nobody waits for answers any more: records cannot be changed from now on. */
+    /** Fails the pending version request, because records can no longer be changed. */
     public void stop(Exception reason) {
         call.stop(reason);
     }
 
-    /** Whether the others know it already. */
+    /** Publishes this member's release if its report is outdated. Returns true if the report was already current. */
     private boolean tell(long self) {
         MemberRelease told = MemberRelease.of(records, self).orElse(null);
         long asked = VersionCall.asked(records);
@@ -138,7 +138,7 @@ public final class VersionKeeper implements MemberBelongings {
         if (!known && telling.compareAndSet(false, true)) {
             Change change = new Change(MemberRelease.recordName(self), new MemberRelease(Release.THIS, asked).encode());
             var unused = records.commit(new SystemTxn(List.of(), List.of(change)))
-                    .whenComplete((done, failure) -> telling.set(false)); // if it failed, the next look tries again
+                    .whenComplete((done, failure) -> telling.set(false)); // the next tick retries after a failure
         }
         return known;
     }

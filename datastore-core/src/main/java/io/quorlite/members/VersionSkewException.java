@@ -2,7 +2,10 @@ package io.quorlite.members;
 
 import java.io.IOException;
 
-/** This program's version does not go with the cluster's. Another one does: the data is whole. */
+/**
+ * Signals that this binary's release is incompatible with the cluster version. The data is intact, and a compatible
+ * release can open it.
+ */
 public final class VersionSkewException extends IOException {
     private static final long serialVersionUID = 1;
 

@@ -1,6 +1,7 @@
 /**
- * What becomes of the cluster's members while it runs: who votes, who leaves and what goes with them, and what they
- * tell each other by records. Decisions are {@link io.quorlite.roles}'; here they are carried out, by whoever leads.
+ * Manages cluster membership at run time: assigning roles, adding and removing members, and the state that members
+ * share through system records (alarms, full disks, versions). {@link io.quorlite.roles} plans role changes; the leader
+ * executes them here.
  */
 @NullMarked
 package io.quorlite.members;

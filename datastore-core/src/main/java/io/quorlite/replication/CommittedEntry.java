@@ -1,9 +1,9 @@
 package io.quorlite.replication;
 
 /**
- * A committed entry. An empty {@code data} is a leader's first entry, which carries nothing but its term.
+ * A committed log entry. An entry with empty {@code data} is a new leader's no-op entry.
  *
- * @param data the entry; not to be written to
+ * @param data the entry's payload, which must not be modified
  */
-@SuppressWarnings("ArrayRecordComponent") // handed over on the hot path; compared nowhere
+@SuppressWarnings("ArrayRecordComponent") // avoids a copy on the hot path; never compared
 public record CommittedEntry(long index, long term, byte[] data) {}

@@ -3,8 +3,8 @@ package io.quorlite.replication;
 import java.io.IOException;
 
 /**
- * The log or the vote file is damaged in a way that a crash does not explain. The member must not vote or acknowledge
- * with it; it is rebuilt from its peers.
+ * Signals corruption of the Raft log or the vote file that a crash cannot explain. The member must not vote or
+ * acknowledge entries with it, and has to be rebuilt from its peers.
  */
 public final class CorruptLogException extends IOException {
     private static final long serialVersionUID = 1;

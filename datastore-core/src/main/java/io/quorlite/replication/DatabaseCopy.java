@@ -1,9 +1,9 @@
 package io.quorlite.replication;
 
 /**
- * A consistent copy of the database.
+ * The description of a database snapshot: a consistent copy of the database.
  *
- * @param appliedIndex the last entry it contains
- * @param bytes its length
+ * @param appliedIndex the index of the last entry that it contains
+ * @param bytes its size
  */
 public record DatabaseCopy(long appliedIndex, long appliedTerm, long bytes) {}

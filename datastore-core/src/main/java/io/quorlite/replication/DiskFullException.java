@@ -6,15 +6,15 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file system had no room left for something that had to be written. The member stops, as after any failed write;
- * started again it reads and deletes, and takes everything once there is room.
+ * Signals that a required write failed because the file system is full. The member stops, as after any failed write.
+ * After a restart it serves reads and deletions, and accepts all writes once there is free space.
  */
 public final class DiskFullException extends IOException {
     private static final long serialVersionUID = 1;
 
     /**
-     * What the system says where its language is English, and where a user's share of the disk is used up; what
-     * SQLite's driver says, also where the index of the write-ahead log could not be made longer.
+     * Lower-case message fragments that indicate a full disk: the English OS messages for no space and an exceeded user
+     * quota, and the SQLite driver's codes for a full disk and for a WAL index that cannot grow.
      */
     private static final List<String> WORDS =
             List.of("no space left on device", "disk quota exceeded", "[sqlite_full]", "[sqlite_ioerr_shmsize]");
@@ -23,7 +23,7 @@ public final class DiskFullException extends IOException {
         super(message, cause);
     }
 
-    /** Whether {@code failure} came of a full disk, as far as it says so itself. */
+    /** Returns whether {@code failure} or one of its causes indicates a full disk, by its type or message. */
     public static boolean isBehind(@Nullable Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof DiskFullException || saysSo(cause.getMessage())) {

@@ -4,12 +4,12 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * A member of the group.
+ * A member of the Raft group.
  *
- * @param id stable, random or derived from the name, never 0
- * @param peerAddress where the other members reach it
- * @param learner whether it replicates without a vote
- * @param clientUrls what it tells clients to connect to; empty where it has not said
+ * @param id a stable id, random or derived from the name; never 0
+ * @param peerAddress the address at which other members reach it
+ * @param learner whether it is a non-voting member
+ * @param clientUrls the client URLs that it advertises; empty if it has not announced any
  */
 public record Member(long id, String name, PeerAddress peerAddress, boolean learner, List<String> clientUrls) {
     public Member {
@@ -20,12 +20,12 @@ public record Member(long id, String name, PeerAddress peerAddress, boolean lear
         this(id, name, peerAddress, learner, List.of());
     }
 
-    /** A member's id as people read it, everywhere the same. */
+    /** Formats a member id in the standard display form: 16 hex digits. */
     static String hex(long id) {
         return String.format(Locale.ROOT, "%016x", id);
     }
 
-    /** As logs show it. */
+    /** Returns a short description for logs. */
     @Override
     public String toString() {
         return name + "=" + peerAddress + (learner ? " (learner)" : "");

@@ -1,17 +1,17 @@
 package io.quorlite.replication;
 
-/** A change of the group by one member. */
+/** A membership change that affects one member. */
 public sealed interface MemberChange {
-    /** Adds a newcomer that replicates without a vote. */
+    /** Adds a new member as a learner (non-voting). */
     record AddLearner(Member member) implements MemberChange {}
 
-    /** Gives a caught-up learner its vote. */
+    /** Promotes a learner that has caught up to a voter. */
     record Promote(long memberId) implements MemberChange {}
 
-    /** Takes a voter's vote; it goes on as a learner. */
+    /** Demotes a voter to a learner. */
     record Demote(long memberId) implements MemberChange {}
 
-    /** Says where a member is reached from now on. */
+    /** Changes a member's peer address. */
     record Move(long memberId, PeerAddress address) implements MemberChange {}
 
     /** Removes a member. */

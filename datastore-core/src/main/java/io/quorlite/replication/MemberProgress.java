@@ -1,15 +1,15 @@
 package io.quorlite.replication;
 
 /**
- * How far a member has come, as the leader sees it.
+ * A member's replication progress, as seen by the leader.
  *
- * @param matchIndex the last index known to be in its log; 0 where nothing is known
- * @param silentMillis since when nothing was heard of it; 0 for the leader itself, Long.MAX_VALUE for never in this
- *     term
- * @param copying whether it is being sent the database
+ * @param matchIndex the last index known to be in its log, or 0 if unknown
+ * @param silentMillis the time since its last response; 0 for the leader itself, and {@code Long.MAX_VALUE} if it has
+ *     not responded in this term
+ * @param copying whether it is receiving a snapshot
  */
 public record MemberProgress(long memberId, long matchIndex, long silentMillis, boolean copying) {
-    /** As messages and logs show it. */
+    /** Returns a one-line summary for messages and logs. */
     @Override
     public String toString() {
         return "member " + Member.hex(memberId) + " has " + matchIndex + ", "

@@ -1,16 +1,22 @@
 package io.quorlite.replication;
 
-/** Hears of a proposal that did not go well. */
+/**
+ * Receives the progress and failures of a proposal. Success is not reported here; the entry then arrives as a committed
+ * entry.
+ */
 public interface ProposalListener {
     /**
-     * The proposal entered the log of {@code term}, or was sent to its leader. If an entry of a later term is applied
-     * before it, it never will be.
+     * Called when the proposal entered the log in {@code term}, or was sent to that term's leader. If an entry of a
+     * later term is applied first, the proposal will never be applied.
      */
     void sent(long term);
 
-    /** The proposal never entered a log: it can be made again. */
+    /** Called if the proposal never entered a log, so it is safe to retry. */
     void refused(ReplicationException reason);
 
-    /** The proposal may or may not be committed, now or later: the leader stepped down or went away. */
+    /**
+     * Called if the proposal may or may not commit, now or later, because the leader stepped down or became
+     * unreachable.
+     */
     void unknown(ReplicationException reason);
 }

@@ -3,8 +3,8 @@ package io.quorlite.replication;
 import java.io.IOException;
 
 /**
- * This member was removed from its cluster, for good: its id never comes back. It neither serves nor votes any more. To
- * join again it needs an empty directory and another id.
+ * Signals that this member was permanently removed from its cluster, and no longer serves or votes. Its id is never
+ * reused: to rejoin, it needs an empty directory and a new id.
  */
 public final class RemovedFromClusterException extends IOException {
     private static final long serialVersionUID = 1;

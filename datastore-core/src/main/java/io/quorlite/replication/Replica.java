@@ -6,25 +6,29 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * What the replicated log drives: the state of this member. Except where it says otherwise the log calls it from one
- * apply thread, and anything thrown stops the node: a replica that is down is safe, one that is wrong is not.
+ * The state machine that the replicated log drives. Unless documented otherwise, its methods are called from a single
+ * apply thread, and any exception stops the node, because a stopped replica is safe and a wrong one is not.
  */
 public interface Replica {
-    /** The index of the last entry applied; 0 where there is none. Any thread. */
+    /** Returns the index of the last applied entry, or 0 if there is none. Callable from any thread. */
     long appliedIndex();
 
-    /** The term of that entry. Any thread. */
+    /** Returns the term of the last applied entry. Callable from any thread. */
     long appliedTerm();
 
     /**
-     * Up to where no part of the state lacks anything. The log brings what comes behind it, also where that is not above {@link
-     * #appliedIndex()}: after a crash one part may be behind another. Any thread.
+     * Returns the index up to which every part of the state has all entries. The log delivers the entries after it,
+     * even those at or below {@link #appliedIndex()}, because after a crash one part may lag behind another. Callable
+     * from any thread.
      */
     default long completeIndex() {
         return appliedIndex();
     }
 
-    /** The log has nothing up to {@code index} any more. When it begins, before anything else. */
+    /**
+     * Reports that the log is compacted up to and including {@code index}. Called at startup, before any entries are
+     * delivered.
+     */
     default void logBegins(long index) {}
 
     /**
@@ -33,55 +37,63 @@ public interface Replica {
      */
     void apply(List<CommittedEntry> entries);
 
-    /** This member now leads in {@code term}, and everything of earlier terms is applied. */
+    /** Called when this member has become the leader in {@code term} and has applied all entries of earlier terms. */
     void leadershipGained(long term);
 
-    /** This member leads no more. */
+    /** Called when this member is no longer the leader. */
     void leadershipLost();
 
-    /** The leader as known here changed; 0 for none. Any thread; must not block. */
+    /**
+     * Called when the known leader changes; {@code leaderId} is 0 if there is none. May be called on any thread; must
+     * not block.
+     */
     void leaderChanged(long leaderId, long term);
 
-    /** The committed members changed. */
+    /** Called when the committed membership changes. */
     void membersChanged(List<Member> members);
 
     /**
-     * Waits until all parts of the state have done what they were given up to {@code index}, which is applied. Before {@link #persist}
-     * where that must reach so far.
+     * Waits until all parts of the state have finished the entries up to the applied index {@code index}. Called before
+     * {@link #persist} if durability must reach that index.
      */
     default void awaitDone(long index) {}
 
     /**
-     * Makes the state durable. On return every entry applied when it was called survives the loss of power.
-     * Called from a background thread while {@link #apply} goes on.
+     * Makes the state durable: on return, every entry applied before the call survives a power loss. Called from a
+     * background thread, concurrently with {@link #apply}.
      *
      * @return the index up to which the database is durable
      */
     long persist() throws IOException;
 
     /**
-     * Writes a consistent copy of the database for another member to {@code target}, a file that does not exist. Called
-     * from a background thread while {@link #apply} goes on.
+     * Writes a snapshot of the database for another member to {@code target}, a file that does not exist yet. Called
+     * from a background thread, concurrently with {@link #apply}.
      */
     DatabaseCopy copyTo(Path target) throws IOException;
 
     /**
-     * Replaces the database by {@code copy}, which was received whole, with its checksum verified, and synced. On
-     * return it is in place durably. Its applied index may be above the snapshot's.
+     * Replaces the database with the snapshot file {@code copy}, which has been fully received, verified against its
+     * checksum and synced. The replacement is durable on return. Its applied index may be higher than the snapshot
+     * record's.
      */
     void install(Path copy) throws IOException;
 
     /**
-     * Whether there is room for further entries. Where there is none, those of a leader are refused, and it goes on
-     * without this member, which follows again once there is room. Any thread; must not block.
+     * Returns whether there is disk space for more entries. While there is none, this member rejects the leader's
+     * entries and the cluster continues without it; it catches up once there is space. May be called on any thread;
+     * must not block.
      */
     default boolean hasRoom() {
         return true;
     }
 
-    /** Answers a question that a member put to this one as the leader. Any thread; must not block. */
+    /**
+     * Handles a request that a member sent to this leader with {@code Replication.askLeader}. May be called on any
+     * thread; must not block.
+     */
     CompletableFuture<byte[]> answer(byte[] question);
 
-    /** Something happened after which this member must not go on: stop serving and halt. Any thread. */
+    /** Reports a fatal error: the member must stop serving and halt. May be called on any thread. */
     void fatal(Throwable cause);
 }

@@ -9,116 +9,124 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /**
- * A replicated log: entries proposed on any member come out of it, in one order, on every member. The port between the
- * engine and everything above it; it has the SOFAJRaft adapter and a deterministic in-memory log as implementations.
+ * A replicated log: entries proposed on any member are delivered to every member in the same order. This interface
+ * hides the Raft library from the layers above. It is implemented by the SOFAJRaft adapter and, for tests, by a
+ * deterministic in-memory log.
  *
- * <p>All methods are thread-safe and none but {@link #start}, {@link #restart} and {@link #close} blocks.
+ * <p>All methods are thread-safe. Only {@link #start}, {@link #restart} and {@link #close} block.
  */
 public interface Replication extends AutoCloseable {
     /**
-     * Starts replication. Committed entries above {@link Replica#appliedIndex()} go to {@code replica} from one apply
-     * thread.
+     * Starts replication. Committed entries above {@link Replica#appliedIndex()} are delivered to {@code replica} on a
+     * single apply thread.
      *
-     * @throws IOException if log or votes cannot be opened; a damaged log is a {@link CorruptLogException}
+     * @throws IOException if the log or the vote file cannot be opened; a {@link CorruptLogException} if the log is
+     *     corrupt
      */
     void start(Replica replica) throws IOException;
 
     /**
-     * Proposes an entry, through the leader where this member is another. What was decided on it shows in the committed
-     * stream of this member; {@code listener} hears only of what did not go well, once at most, and never blocks.
+     * Proposes an entry, forwarding it to the leader if this member is a follower. If it commits, it is delivered to
+     * this member's replica. {@code listener} is notified of at most one failure, and must not block.
      *
-     * @param entry the entry, at most {@link #entryBytesMax()} long; ownership passes to this method
+     * @param entry the entry, of at most {@link #entryBytesMax()} bytes; ownership passes to this method
      */
     void propose(byte[] entry, ProposalListener listener);
 
     /**
-     * A barrier for linearizable reads: completes with an index such that a state with this index applied contains
-     * every write acknowledged before this call. It was confirmed by a majority of voters after the call, or the future
-     * completes with a {@link ReplicationException}; it takes no log entry and reads no clock. The caller waits until
-     * that index is applied here. Completions run on an engine thread and must not block.
+     * Obtains a read index for a linearizable read: a state that has applied this index contains every write
+     * acknowledged before the call. The caller must wait until this member has applied it.
+     *
+     * <p>A quorum confirms the index after the call, without a log entry and without relying on clocks. Otherwise the
+     * future fails with a {@link ReplicationException}. It completes on a Raft thread, so callbacks must not block.
      */
     CompletableFuture<Long> readBarrier();
 
     /**
-     * Asks the leader's {@link Replica#answer}, which is this member's own where it leads. For questions only: nothing
-     * asked this way is replicated, and it is never asked twice.
+     * Sends a request to the leader's {@link Replica#answer}, which is local if this member is the leader. The request
+     * is not replicated and is never retried.
      */
     CompletableFuture<byte[]> askLeader(byte[] question);
 
-    /** What this member knows of the group now. */
+    /** Returns this member's current Raft status. */
     ReplicationStatus status();
 
-    /** Members of the committed configuration as this member knows it; one whose vote changes is a learner meanwhile. */
+    /**
+     * Returns the committed membership as known to this member. A member that is being promoted or demoted is listed as
+     * a learner.
+     */
     List<Member> members();
 
     /**
-     * Members that were removed for good, as far as this member has applied the log; not one whose removal is under
-     * way.
+     * Returns the permanently removed members, as far as this member has applied the log. Removals in progress are not
+     * included.
      */
     default List<Member> formerMembers() {
         return List.of();
     }
 
-    /** For those who watch over the member. */
+    /** Returns the replication metrics. */
     default ReplicationCounts counts() {
         return ReplicationCounts.NONE;
     }
 
-    /** How far each member has come; empty where this member does not lead. */
+    /** Returns each member's replication progress, or an empty list if this member is not the leader. */
     List<MemberProgress> progress();
 
     /**
-     * Spreads this member's name and addresses, as it was configured, to all members, unless they know. To be called
-     * again until it says so, because the call itself is not repeated.
+     * Publishes this member's configured name and addresses to the cluster, unless they are already known. Does not
+     * retry, so call it until it returns true.
      *
-     * @return whether all members have been told
+     * @return whether the cluster has this member's current name and addresses
      */
     boolean announce();
 
     /**
-     * Saves a snapshot record and lets the log drop entries that the database has durably applied and no near follower
-     * needs. It happens by itself as the log grows; this call is for operators and tests.
+     * Saves a snapshot record and compacts the log, dropping entries that the database has durably applied and that no
+     * slightly lagging follower needs. This happens automatically as the log grows; the method is for operators and
+     * tests.
      *
-     * @return completes when the log has been cut
+     * @return a future that completes when the log has been compacted
      */
     CompletableFuture<Void> compactLog();
 
     /**
-     * Hands leadership to {@code memberId}, or to the most up-to-date voter for 0. Completes when it was handed over.
+     * Transfers leadership to {@code memberId}, or to the most up-to-date voter if it is 0. Completes when the transfer
+     * is done.
      */
     CompletableFuture<Void> transferLeadership(long memberId);
 
     /**
-     * Keeps trying to reach newcomers that are not in the group, until it is called without them. Returns the ids of those to
-     * whom a connection stands: they run, and may be added.
+     * Keeps trying to connect to the given members, which are not in the Raft group yet, until a later call omits them.
+     * Returns the ids of those that are connected and so can be added.
      */
     default Set<Long> reach(Collection<Member> newcomers) {
         return newcomers.stream().map(Member::id).collect(Collectors.toSet());
     }
 
-    /** Changes the group by one member. One change at a time; completes when the change is committed. */
+    /** Makes a membership change, one at a time. Completes when the change is committed. */
     CompletableFuture<Void> changeMember(MemberChange change);
 
     int entryBytesMax();
 
-    /** Takes a copy of a database, which is its own from then on. */
+    /** A callback that installs a snapshot file and takes ownership of it. */
     interface Installation {
         void install(Path copy) throws IOException;
     }
 
-    /** Whether there are other voters, whose database this member could go on with, by {@link #fetchDatabase}. */
+    /** Returns whether there are other voters from which {@link #fetchDatabase} could get a snapshot. */
     default boolean canFetchDatabase() {
         return false;
     }
 
     /**
-     * Fetches the leader's database for a member that must not use its own any more. It keeps its log and its vote
-     * meanwhile, and may leave committed entries unapplied until {@link #restart}.
+     * Fetches the leader's snapshot for a member whose own database is unusable. Meanwhile the member keeps its log and
+     * its vote, and may leave committed entries unapplied until {@link #restart}.
      *
-     * @param leastIndex an entry that is to be in it
-     * @param installation is given the database whole, on a thread that it may block; if it throws, the copy is no good
-     * @return completes when the database is installed; fails where there is no leader, or this member is the one, or
-     *     where the copy could not be had: to be tried again
+     * @param leastIndex the minimum applied index of the snapshot
+     * @param installation receives the complete snapshot, on a thread that it may block; throws to reject the snapshot
+     * @return a future that completes when the snapshot is installed. It fails, and the caller should retry, if there
+     *     is no leader, this member is the leader, or the transfer fails
      */
     default CompletableFuture<Void> fetchDatabase(long leastIndex, Installation installation) {
         return CompletableFuture.failedFuture(
@@ -126,16 +134,16 @@ public interface Replication extends AutoCloseable {
     }
 
     /**
-     * Begins anew over the same replica, as a restart of the process would: committed entries above {@link
-     * Replica#appliedIndex()} come again. Blocks, for as long as a member takes to start.
+     * Restarts replication with the same replica, as a process restart would: committed entries above
+     * {@link Replica#appliedIndex()} are delivered again. Blocks for as long as a member takes to start.
      *
-     * @param meanwhile runs where the log has ended and not yet begun: nothing drives the replica then
+     * @param meanwhile runs between the stop and the start, while nothing else calls the replica
      */
     default void restart(Runnable meanwhile) throws IOException {
         throw new IOException("this log cannot be restarted");
     }
 
-    /** Stops: hands leadership over if that goes quickly, then closes the log. Idempotent. */
+    /** Stops replication: transfers leadership if that is quick, then closes the log. Idempotent. */
     @Override
     void close();
 }

@@ -6,14 +6,14 @@ import io.quorlite.counts.PeerCounts;
 import java.util.List;
 
 /**
- * What a member's log has counted since it was opened.
+ * The metrics of a member's Raft log since it was opened.
  *
- * @param syncs of entries to the disk
- * @param entries that the log has now
- * @param isHeld whether the log is not cut at the moment because a member has yet to come to its end
- * @param peers the other members
+ * @param syncs the latency histogram of syncing entries to disk
+ * @param entries the current number of entries in the log
+ * @param isHeld whether log compaction is postponed because a lagging member still needs the entries
+ * @param peers the metrics for each other member
  */
 public record ReplicationCounts(Durations syncs, long entries, boolean isHeld, List<PeerCounts> peers) {
-    /** Of a log that does not count. */
+    /** Empty metrics, for a log implementation that collects none. */
     public static final ReplicationCounts NONE = new ReplicationCounts(Histogram.of(), 0, false, List.of());
 }

@@ -1,24 +1,24 @@
 package io.quorlite.replication;
 
-/** A refusal by the replicated log, or an outcome it cannot know. Carries no stack trace. */
+/** Signals that the replicated log rejected an operation or cannot know its outcome. Has no stack trace. */
 public final class ReplicationException extends Exception {
     private static final long serialVersionUID = 1;
 
-    /** Why. */
+    /** The reasons for which a replication operation can fail. */
     public enum Kind {
         /** No leader is known, or it cannot be reached. */
         NO_LEADER,
-        /** The member asked does not lead, or leads in another term than expected. */
+        /** The member that was contacted is not the leader, or not in the expected term. */
         NOT_LEADER,
-        /** The leader changed while the call was under way. */
+        /** The leader changed while the call was in progress. */
         LEADER_CHANGED,
         /** A bounded queue is full. */
         OVERLOADED,
-        /** No answer in time. */
+        /** There was no response in time. */
         TIMEOUT,
         /** The entry is larger than {@link Replication#entryBytesMax()}. */
         TOO_LARGE,
-        /** A change of members that the group refuses as it stands. */
+        /** The membership change is not allowed in the cluster's current state. */
         MEMBERSHIP,
         /** This member is stopping or was stopped by an error. */
         STOPPED

@@ -1,14 +1,14 @@
 package io.quorlite.replication;
 
 /**
- * What a member knows of the group.
+ * A member's Raft status.
  *
- * @param leaderId the leader, 0 for none
- * @param commitIndex the last index known as committed
- * @param lastIndex the last index of this member's log
+ * @param leaderId the leader's id, or 0 if none is known
+ * @param commitIndex the highest index known to be committed
+ * @param lastIndex the last index in this member's log
  */
 public record ReplicationStatus(long memberId, Role role, long term, long leaderId, long commitIndex, long lastIndex) {
-    /** A member's part at the moment. */
+    /** A member's current Raft role. */
     public enum Role {
         LEADER,
         FOLLOWER,
@@ -21,7 +21,7 @@ public record ReplicationStatus(long memberId, Role role, long term, long leader
         return role == Role.LEADER;
     }
 
-    /** As messages and logs show it. */
+    /** Returns a one-line summary for messages and logs. */
     @Override
     public String toString() {
         String leader = isLeader() ? "" : leaderId == 0 ? " without a leader" : " of " + Member.hex(leaderId);

@@ -1,6 +1,4 @@
-/**
- * The replication port: what a replicated log offers the layers above it, without the types of any engine.
- */
+/** The interface between the replicated log and the layers above it, independent of any Raft library's types. */
 @NullMarked
 package io.quorlite.replication;
 

@@ -18,7 +18,7 @@ class AbandonedRestoreTest {
             new AbandonedRestore(() -> staging, () -> leads, dropped::add, () -> TimeUnit.MINUTES.toNanos(minutes));
 
     @Test
-    void theLeaderForgetsABackupThatComesNoFurther() {
+    void leaderDropsStalledRestoreUpload() {
         after(0);
         after(9);
         staging = staging.with(Bytes.utf8("more"));
@@ -34,7 +34,7 @@ class AbandonedRestoreTest {
     }
 
     @Test
-    void othersLeaveThatToTheLeader() {
+    void followerDoesNotDropStalledRestoreUpload() {
         leads = false;
         after(0);
         after(11);
