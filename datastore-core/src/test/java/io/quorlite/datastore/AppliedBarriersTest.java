@@ -15,7 +15,7 @@ class AppliedBarriersTest {
     private final AppliedBarriers barriers = new AppliedBarriers(replication, applied, attempts);
 
     @Test
-    void passesOnceTheBarriersIndexIsAppliedHere() {
+    void completesOnceReadIndexIsApplied() {
         CompletableFuture<Void> pass = barriers.pass();
         replication.takeBarrier().complete(7L);
         applied.advance(6, 1);
@@ -27,7 +27,7 @@ class AppliedBarriersTest {
     }
 
     @Test
-    void triesAgainWhenThereIsNoLeader() {
+    void retriesWhenThereIsNoLeader() {
         CompletableFuture<Void> pass = barriers.pass();
         refuse(ReplicationException.Kind.NO_LEADER);
         assertThat(replication.barriers).isEmpty();
@@ -39,7 +39,7 @@ class AppliedBarriersTest {
     }
 
     @Test
-    void saysWhyWhenTheDeadlinePasses() {
+    void failsWithLastErrorOrTimeoutAtDeadline() {
         CompletableFuture<Void> leaderless = barriers.pass();
         refuse(ReplicationException.Kind.NO_LEADER);
         CompletableFuture<Void> unanswered = barriers.pass();
@@ -52,7 +52,7 @@ class AppliedBarriersTest {
     }
 
     @Test
-    void refusesAtOnceWhatTryingAgainDoesNotMend() {
+    void failsImmediatelyOnNonRetryableError() {
         CompletableFuture<Void> pass = barriers.pass();
         refuse(ReplicationException.Kind.OVERLOADED);
 
@@ -60,7 +60,7 @@ class AppliedBarriersTest {
     }
 
     @Test
-    void stopFailsThoseThatWaitAndThoseThatCome() {
+    void stopFailsPendingAndLaterBarriers() {
         CompletableFuture<Void> waiting = barriers.pass();
 
         attempts.stop(Refusals.stopped());

@@ -23,7 +23,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What comes at once, after a loss of power or to a member that lags, was written one by one where it came from. */
+/**
+ * Tests memory use when many entries are delivered at once, as in a replay after a power loss or on a lagging member.
+ */
 final class ApplyBatchTest {
     private static final int VALUE_BYTES = 128 << 10;
     private static final Bytes VALUE = Bytes.wrap(new byte[VALUE_BYTES]);
@@ -53,9 +55,9 @@ final class ApplyBatchTest {
         return new CommittedEntry(index, 1, CommandCodec.encode(List.of(proposal), 100));
     }
 
-    /** More is read than the heap holds: nobody here waits for it. */
+    /** The entries read more than the heap can hold, but no local caller waits for their results. */
     @Test
-    void letsGoOfResultsThatNobodyAskedFor() {
+    void discardsResultsThatNoLocalCallerAwaits() {
         replica.apply(List.of(entry(Txn.of(Op.Put.of(Bytes.utf8("large"), VALUE)))));
         Op range = Op.Range.of(KeyRange.all());
         Txn reads = new Txn(List.of(), Collections.nCopies(256, range), List.of());
@@ -69,9 +71,9 @@ final class ApplyBatchTest {
         assertThat(replica.appliedIndex()).isEqualTo(index);
     }
 
-    /** What callers here wait for is theirs before more is produced than has to be held. */
+    /** Local callers must get their results before later entries produce more. */
     @Test
-    void endsWhereMuchIsHeldForCallers() {
+    void endsBatchWhenBufferedResultsReachLimit() {
         replica.apply(List.of(entry(Txn.of(Op.Put.of(Bytes.utf8("large"), VALUE)))));
         Op range = Op.Range.of(KeyRange.all());
         int ranges = (int) (ApplyBatch.PRODUCED_BYTES_MAX / VALUE_BYTES);

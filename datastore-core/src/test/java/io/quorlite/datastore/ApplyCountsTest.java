@@ -9,7 +9,7 @@ class ApplyCountsTest {
     private final ApplyCounts counts = new ApplyCounts(new OperationCounts());
 
     @Test
-    void aLeaderThatComesBackIsAChangeAndOneThatIsToldTwiceIsNone() {
+    void countsReelectionAsLeaderChangeButNotDuplicateNotification() {
         counts.leaderChanged(7);
         counts.leaderChanged(7);
         counts.leaderChanged(0);
@@ -21,7 +21,7 @@ class ApplyCountsTest {
     }
 
     @Test
-    void whatTakesLongerThanATenthOfASecondIsSlow() {
+    void countsBatchesOver100MillisAsSlow() {
         counts.batchTook(TimeUnit.MILLISECONDS.toNanos(100));
         assertThat(counts.slow()).isZero();
 

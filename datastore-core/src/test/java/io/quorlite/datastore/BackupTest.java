@@ -53,7 +53,7 @@ class BackupTest {
     }
 
     @Test
-    void itSaysWhatItIsAndOpensAsADatabase() throws Exception {
+    void backupHasMetadataAndOpensAsSqliteDatabase() throws Exception {
         put(store, "a", "1");
         long revision = put(store, "a", "2");
 
@@ -89,9 +89,9 @@ class BackupTest {
         }
     }
 
-    /** Whoever is given a backup gets the keys that there are, and no cluster. */
+    /** A backup must not leak the cluster's secrets or deleted data. */
     @Test
-    void neitherTheClustersRecordsNorDeletedValuesAreInIt() throws Exception {
+    void backupExcludesSystemRecordsAndCompactedValues() throws Exception {
         get(store.system().commit(SystemTxn.put("pki/ca/1", Bytes.utf8("a sealed key"))));
         put(store, "deleted", "a former password");
         put(store, "kept", "a password");
@@ -107,7 +107,7 @@ class BackupTest {
     }
 
     @Test
-    void whatHasTheNameAlreadyStays() throws Exception {
+    void doesNotOverwriteExistingFile() throws Exception {
         Files.writeString(file, "something else");
 
         assertThatThrownBy(() -> store.backup(file)).isInstanceOf(FileAlreadyExistsException.class);
@@ -116,7 +116,7 @@ class BackupTest {
     }
 
     @Test
-    void oneThatCannotBeWrittenLeavesNothingAndHarmsNobody() throws Exception {
+    void failedBackupLeavesNoFilesAndStoreKeepsWorking() throws Exception {
         assertThatThrownBy(() -> store.backup(temp.resolve("missing/backup.db")))
                 .isInstanceOf(IOException.class);
 
@@ -125,10 +125,10 @@ class BackupTest {
         store.backup(file);
     }
 
-    /** At the front, in a row, in the last line. */
+    /** The positions cover the file's header, its rows and its trailer. */
     @ParameterizedTest
     @ValueSource(doubles = {0, 0.001, 0.3, 0.7, 0.9999})
-    void oneFlippedBitIsNoticed(double place) throws Exception {
+    void verifyDetectsSingleFlippedBit(double place) throws Exception {
         put(store, "a", "1".repeat(100_000));
         store.backup(file);
 
@@ -145,7 +145,7 @@ class BackupTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 50, 8192, 50_000})
-    void oneThatIsCutOffIsNoticedAtOnce(long missing) throws Exception {
+    void readDetectsTruncatedBackup(long missing) throws Exception {
         put(store, "a", "1".repeat(100_000));
         store.backup(file);
 
@@ -159,7 +159,7 @@ class BackupTest {
     }
 
     @Test
-    void otherFilesAreNone() throws Exception {
+    void verifyRejectsFileThatIsNotABackup() throws Exception {
         Files.writeString(file, "");
         assertThatThrownBy(() -> BackupFile.verify(file)).isInstanceOf(DamagedBackupException.class);
         Files.writeString(file, "x".repeat(10_000));

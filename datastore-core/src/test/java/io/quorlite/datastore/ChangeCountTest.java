@@ -33,7 +33,7 @@ class ChangeCountTest {
     }
 
     @Test
-    void countsWhatMayBeChanged() {
+    void countsUpperBoundOfChanges() {
         assertThat(changes(PUT)).isEqualTo(1);
         assertThat(changes(DELETE_ONE, PUT)).isEqualTo(2);
         assertThat(changes(DELETE_ALL)).isEqualTo(100);
@@ -48,9 +48,9 @@ class ChangeCountTest {
         assertThat(changes(many, PUT, DELETE_ALL, DELETE_ALL)).isEqualTo(many + 2);
     }
 
-    /** That would cost the deletion of one key more the more there are. */
+    /** Counting all keys would make a single-key deletion slower as the store grows. */
     @Test
-    void looksAtNoOtherKeysThanThoseDeleted() {
+    void doesNotCountKeysForSingleKeyDeletion() {
         Txn deletion = new Txn(List.of(), List.of(DELETE_ONE), List.of());
 
         assertThat(ChangeCount.atMost(deletion, range -> {
@@ -59,9 +59,9 @@ class ChangeCountTest {
                 .isEqualTo(1);
     }
 
-    /** Nothing of it reaches the log. */
+    /** The rejected request must not reach the Raft log. */
     @Test
-    void whatHasNoRoomInARevisionIsRefused(@TempDir Path directory) throws IOException {
+    void rejectsTransactionWithMoreChangesThanOneRevisionHolds(@TempDir Path directory) throws IOException {
         ScriptedReplication log = new ScriptedReplication();
         try (Datastore store = Datastore.open(
                 DatastoreConfig.builder(directory).build(),
@@ -84,7 +84,7 @@ class ChangeCountTest {
         }
     }
 
-    /** The store with more keys, as it says, than one revision has room for. */
+    /** Returns a proxy of the store that reports more keys than one revision can change. */
     private static Store full(Store real) {
         return (Store) Proxy.newProxyInstance(
                 Store.class.getClassLoader(), new Class<?>[] {Store.class}, (proxy, method, arguments) -> {

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A backup takes the place of a cluster's data while it runs. */
+/** Tests restoring a backup into a running cluster. */
 @Timeout(120)
 @RealTime
 @SafetyVerdict
@@ -60,7 +60,7 @@ class ClusterRestoreTest {
     }
 
     @Test
-    void allMembersGoOnWithTheBackupsDataAndTheClustersRecords() throws Exception {
+    void restoreReplacesDataOnAllMembersAndKeepsSystemRecords() throws Exception {
         Datastore asked = cluster.member(cluster.follower());
         put(asked, "a", "1");
         get(asked.grantLease(7, 1_000));
@@ -75,7 +75,7 @@ class ClusterRestoreTest {
 
         try (WatchStream watches = cluster.member(cluster.leader()).watch(sink)) {
             watches.create(WatchRequest.of(KeyRange.all(), seen));
-            sink.awaitEvents(1); // it is live then
+            sink.awaitEvents(1); // the watch has caught up now
 
             long restored = asked.restoreCluster(file, false, bytes -> {});
 
@@ -92,7 +92,7 @@ class ClusterRestoreTest {
         assertThat(get(asked.leases())).containsExactly(7L);
         assertThat(get(asked.leaseTimeToLive(7, true)).keys()).containsExactly(Bytes.utf8("leased"));
         cluster.awaitEqual();
-        cluster.awaitCompared(); // not what they know of the data before
+        cluster.awaitCompared(); // hashes from before the restore must not be compared
         for (Datastore member : cluster.members()) {
             assertThat(member.system().get("kept")).isPresent();
             assertThat(member.system().list("restore/")).isEmpty();
@@ -102,7 +102,7 @@ class ClusterRestoreTest {
     }
 
     @Test
-    void whatWasThereBeforeIsABackupOnEachMemberAndCanBeHadBack() throws Exception {
+    void eachMemberKeepsRestorableBackupOfReplacedData() throws Exception {
         Datastore asked = cluster.member(0);
         put(asked, "a", "1");
         asked.backup(file);
@@ -129,7 +129,7 @@ class ClusterRestoreTest {
     }
 
     @Test
-    void aMemberThatWasAwayIsEqualWhenItComesBack() throws Exception {
+    void memberThatWasDownDuringRestoreCatchesUp() throws Exception {
         Datastore asked = cluster.member(cluster.leader());
         put(asked, "a", "1");
         asked.backup(file);
@@ -152,7 +152,7 @@ class ClusterRestoreTest {
     }
 
     @Test
-    void oneThatIsGivenUpHalfWayLeavesNothingBehind() throws Exception {
+    void abortedRestoreLeavesNoStagedData() throws Exception {
         Datastore asked = cluster.member(0);
         put(asked, "a", "1");
         asked.backup(file);
@@ -173,14 +173,14 @@ class ClusterRestoreTest {
     }
 
     @Test
-    void itGoesOnThroughTheNextLeaderWhereOneIsLost() throws Exception {
+    void restoreContinuesAfterLeaderFailure() throws Exception {
         int leader = cluster.leader();
         Datastore asked = cluster.member(cluster.follower());
         put(asked, "a", "1");
         asked.backup(file);
         put(asked, "later", "1");
 
-        asked.restoreCluster(file, false, bytes -> cluster.stop(leader)); // with the first piece
+        asked.restoreCluster(file, false, bytes -> cluster.stop(leader)); // after the first chunk
 
         assertThat(keys(asked)).extracting(KeyValue::key).containsExactly(Bytes.utf8("a"));
         cluster.start(leader);
@@ -188,7 +188,7 @@ class ClusterRestoreTest {
     }
 
     @Test
-    void aSnapshotOfEtcdWillDo() throws Exception {
+    void restoresEtcdSnapshot() throws Exception {
         Datastore asked = cluster.member(0);
         put(asked, "a", "1");
         List<KeyValue> before = keys(asked);
@@ -204,7 +204,7 @@ class ClusterRestoreTest {
     }
 
     @Test
-    void aBackupOfAnotherClusterIsForThoseWhoInsist() throws Exception {
+    void restoringBackupOfAnotherClusterRequiresForce() throws Exception {
         Path other = temp.resolve("other.db");
         DatastoreConfig alone = DatastoreConfig.inDirectory(temp.resolve("single"));
         try (Datastore single = Datastore.open(alone)) {
@@ -236,11 +236,11 @@ class ClusterRestoreTest {
         }
     }
 
-    /** With force, members that have no room would count as some that do not answer. */
+    /** Otherwise a forced restore would treat members that lack disk space as merely unreachable, and proceed. */
     @Test
-    void whoeverAsksWhileAnotherDoesIsNotToldThatMembersAreSilent() throws Exception {
+    void supersededPreflightFailsInsteadOfReportingMembersUnreachable() throws Exception {
         int away = cluster.follower();
-        cluster.stop(away); // so that both wait for it
+        cluster.stop(away); // so that both preflights wait for this member
         List<Datastore> asking = cluster.members();
         BackupFacts backup = new BackupFacts(0, 1, 1, 2);
         CompletableFuture<RestorePlan> first =
@@ -258,7 +258,7 @@ class ClusterRestoreTest {
     }
 
     @Test
-    void aBackupThatIsDamagedOrTooLargeChangesNothing() throws Exception {
+    void corruptOrOversizedBackupChangesNothing() throws Exception {
         Datastore asked = cluster.member(0);
         put(asked, "a", "1");
         asked.backup(file);
@@ -283,7 +283,7 @@ class ClusterRestoreTest {
     }
 
     @Test
-    void noOverrideRestoresWhileAMemberOfVersion01MayBeAway() throws Exception {
+    void rejectsForcedRestoreIfUnreachableMemberMayRunVersion01() throws Exception {
         Datastore asked = cluster.member(cluster.leader());
         put(asked, "a", "1");
         asked.backup(file);

@@ -23,7 +23,7 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Which version's commands may enter the log: of new clusters, and of those that are not. */
+/** Tests the cluster version of new and of upgraded clusters. */
 @RealTime
 @SafetyVerdict
 class ClusterVersionTest {
@@ -33,7 +33,7 @@ class ClusterVersionTest {
     Path temp;
 
     @Test
-    void aNewStoreIsAtThisVersionFromItsFirstMomentOnAndSoIsWhatIsRestoredFromIt() throws Exception {
+    void newAndRestoredStoresStartAtCurrentVersion() throws Exception {
         Path backup = temp.resolve("backup");
         DatastoreConfig config = DatastoreConfig.inDirectory(temp.resolve("n1"));
         try (Datastore store = Datastore.open(config)) {
@@ -53,9 +53,9 @@ class ClusterVersionTest {
         }
     }
 
-    /** Such as one that was written before there were versions. */
+    /** A store that release 0.1 wrote has no version record. */
     @Test
-    void aStoreWithoutARecordIsAtTheFirstVersionUntilItIsFinalized() throws Exception {
+    void storeWithoutVersionRecordStaysAtFirstVersionUntilFinalized() throws Exception {
         DatastoreConfig config = DatastoreConfig.inDirectory(temp.resolve("n1"));
         try (Datastore store = Datastore.open(config)) {
             await("its beginning", () -> Files.notExists(temp.resolve("n1/founding")));
@@ -82,7 +82,7 @@ class ClusterVersionTest {
     }
 
     @Test
-    void aStoreOfALaterVersionIsNotOpened() throws Exception {
+    void refusesToOpenStoreOfLaterVersion() throws Exception {
         DatastoreConfig config = DatastoreConfig.inDirectory(temp.resolve("n1"));
         try (Datastore store = Datastore.open(config)) {
             var unused = store.system().commit(SystemTxn.put(RECORD, Bytes.utf8("0.4")));
@@ -116,7 +116,7 @@ class ClusterVersionTest {
 
     @Test
     @Full
-    void aNewClusterComesToThisVersionByItself() throws Exception {
+    void newClusterReachesCurrentVersionAutomatically() throws Exception {
         try (TestCluster cluster = new TestCluster(temp, settings -> {}).startAll()) {
             for (Datastore store : cluster.members()) {
                 assertThat(get(store.version().reaches(0, 2))).isTrue();

@@ -6,7 +6,10 @@ import java.util.Arrays;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** What a run's log held, as its members were told, and what state they reached with it. All must agree. */
+/**
+ * Records the entries delivered to the members in a simulation and the state that each reached, and reports any
+ * disagreement.
+ */
 final class CommittedLog {
     private record Reached(String member, long stateHash, long revision) {}
 
@@ -30,7 +33,10 @@ final class CommittedLog {
         }
     }
 
-    /** @param position of the member's state */
+    /**
+     * Records a member's state after applying {@code index}, and checks it against the other members' state at that
+     * index.
+     */
     void reached(String member, long index, StorePosition position) {
         if (position.appliedIndex() != index) {
             breach.accept("applied: " + member + " says " + index + ", its store " + position.appliedIndex());
@@ -46,7 +52,10 @@ final class CommittedLog {
         return entries;
     }
 
-    /** When the entry was appended; MAX_VALUE for one that a leader's election made. */
+    /**
+     * Returns the time in nanoseconds at which the entry was appended, or {@code Long.MAX_VALUE} for a new leader's
+     * no-op entry.
+     */
     long appendedNanos(long index) {
         return appendedNanos.getOrDefault(index, Long.MAX_VALUE);
     }

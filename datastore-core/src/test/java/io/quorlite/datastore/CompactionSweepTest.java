@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a sweep leaves of the writer's time, and that it comes to its end. */
+/** Tests that a sweep leaves time for writes, and that it finishes. */
 final class CompactionSweepTest {
     private static final int VERSIONS = 2_000;
 
@@ -56,13 +56,13 @@ final class CompactionSweepTest {
         steps.runAll();
 
         assertThat(steps.pauses).hasSizeGreaterThan(VERSIONS / 200);
-        // The first slice cannot know yet.
+        // The first slice cannot know yet that writes have stopped.
         assertThat(steps.pauses.subList(2, steps.pauses.size())).containsOnly(0L);
         assertThat(isPending()).isFalse();
     }
 
     @Test
-    void leavesTheWriterToWrites() {
+    void pausesBetweenSlicesWhileWritesArrive() {
         compact();
         sweep.compacted();
 
@@ -75,7 +75,7 @@ final class CompactionSweepTest {
         assertThat(isPending()).isTrue();
     }
 
-    /** Else each compaction would find more to sweep than the one before. */
+    /** Otherwise each compaction would leave more to sweep than the previous one. */
     @Test
     void isFasterThanWritesAtFullLoad() {
         compact();
@@ -91,12 +91,13 @@ final class CompactionSweepTest {
 
             long pauseNanos = steps.pauses.get(steps.pauses.size() - 1);
             assertThat(pauseNanos)
-                    .isLessThan((System.nanoTime() - startNanos) / 10); // in which less than 100 are written
+                    // fewer than 100 revisions are written in this time
+                    .isLessThan((System.nanoTime() - startNanos) / 10);
         }
     }
 
     @Test
-    void saysWhenAllThatWasCompactedIsGone() {
+    void sweptCompletesWhenAllObsoleteRowsAreDeleted() {
         compact();
         sweep.compacted();
         CompletableFuture<Void> swept = sweep.swept();
@@ -115,7 +116,7 @@ final class CompactionSweepTest {
         return state.use(store -> store.isCompactionPending());
     }
 
-    /** One more version of the same key. */
+    /** Writes another version of the single test key. */
     private void put() {
         revision++;
         Bytes key = Bytes.wrap(new byte[] {'k'});

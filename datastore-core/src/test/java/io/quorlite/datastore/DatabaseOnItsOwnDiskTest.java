@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An operator may put {@code db} on a disk of its own, by a mount or a link. */
+/** Tests a {@code db} directory that an operator has mounted or linked onto a separate disk. */
 class DatabaseOnItsOwnDiskTest {
     private static final int WRITES = 5;
 
@@ -16,7 +16,7 @@ class DatabaseOnItsOwnDiskTest {
     Path directory;
 
     @Test
-    void whatIsInItCountsWhenTheMemberIsStopped() throws Exception {
+    void inspectReadsDatabaseOnSeparateDisk() throws Exception {
         Path memory = Path.of("/dev/shm");
         assumeTrue(Files.isWritable(memory) && !Files.getFileStore(memory).equals(Files.getFileStore(directory)));
         Path disk = Files.createTempDirectory(memory, "quorlite");

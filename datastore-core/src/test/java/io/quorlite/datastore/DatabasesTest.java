@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** SQL databases over real logs and a real network. */
+/** Tests SQL databases with real Raft logs and a real network. */
 @Timeout(180)
 @RealTime
 @SafetyVerdict
@@ -44,7 +44,7 @@ class DatabasesTest {
     Path temp;
 
     @Test
-    void theyAreMadeAndDroppedByName() throws Exception {
+    void createsAndDropsDatabasesByName() throws Exception {
         Path directory = temp.resolve("one");
         try (Datastore store =
                 Datastore.open(DatastoreConfig.builder(directory).name("one").build())) {
@@ -80,7 +80,7 @@ class DatabasesTest {
     }
 
     @Test
-    void thereAreAThousandAtMost() throws Exception {
+    void limitsDatabasesToOneThousand() throws Exception {
         try (Datastore store =
                 Datastore.open(DatastoreConfig.builder(temp.resolve("one")).build())) {
             List<SystemTxn.Change> made = new ArrayList<>();
@@ -104,7 +104,7 @@ class DatabasesTest {
 
     @Test
     @Full
-    void aFileThatMayLackWritesIsMadeWhereThatIsWanted() throws Exception {
+    void withoutQuorumOnlyStaleExportSucceeds() throws Exception {
         try (TestCluster cluster = new TestCluster(temp, settings -> {}).startAll()) {
             int left = cluster.follower();
             Databases databases = cluster.member(left).databases();
@@ -145,7 +145,7 @@ class DatabasesTest {
     }
 
     @Test
-    void theyGoOutAsOrdinaryFiles() throws Exception {
+    void exportsStandardSqliteFile() throws Exception {
         Path file = temp.resolve("app.db");
         try (Datastore store = Datastore.open(
                 DatastoreConfig.builder(temp.resolve("one")).name("one").build())) {
@@ -169,7 +169,7 @@ class DatabasesTest {
     }
 
     @Test
-    void nothingChangesUnderTheAlarmCorrupt() throws Exception {
+    void corruptAlarmBlocksSqlWrites() throws Exception {
         try (Datastore store = Datastore.open(
                 DatastoreConfig.builder(temp.resolve("one")).name("one").build())) {
             get(store.databases().create("app"));
@@ -185,10 +185,10 @@ class DatabasesTest {
         }
     }
 
-    /** Whoever writes goes on with the next leader, and each row is there once. */
+    /** Clients continue with the new leader, and each row exists exactly once. */
     @Test
     @Full
-    void theyOutliveTheirLeader() throws Exception {
+    void sqlWritesSurviveLeaderShutdown() throws Exception {
         int clients = 4;
         int rowsEach = 60;
         try (TestCluster cluster = new TestCluster(temp, settings -> {}).startAll()) {
@@ -228,9 +228,9 @@ class DatabasesTest {
         }
     }
 
-    /** The member leads long before its database has done again what only the log had. */
+    /** The member becomes leader long before its database has finished replaying the Raft log. */
     @Test
-    void theFirstWriteAfterAStartMeetsNoConflict() throws Exception {
+    void firstWriteAfterRestartDoesNotConflictWithReplay() throws Exception {
         DatastoreConfig config = DatastoreConfig.builder(temp).name("one").build();
         try (Datastore store = Datastore.open(config)) {
             get(store.databases().create("app"));
@@ -249,7 +249,7 @@ class DatabasesTest {
         }
     }
 
-    /** Runs what may be repeated also where nobody knows whether it was done. */
+    /** Runs an idempotent statement, retrying after a conflict, an unreachable leader or an unknown outcome. */
     static void repeat(Callable<Datastore> leader, String name, String sql) throws Exception {
         while (true) {
             try {
@@ -261,7 +261,7 @@ class DatabasesTest {
                                 || failure.is(Condition.OUTCOME_UNKNOWN)
                                 || failure.is(Condition.UNREACHABLE));
             } catch (IllegalStateException closed) {
-                // between two questions who leads
+                // The leader was stopped between two lookups.
             }
             Thread.sleep(10);
         }

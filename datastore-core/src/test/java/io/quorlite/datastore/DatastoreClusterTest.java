@@ -31,7 +31,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three members on real logs and a real network, in one process. */
+/** Tests three members in one process, with real Raft logs and a real network. */
 @Full
 @RealTime
 @SafetyVerdict
@@ -68,13 +68,13 @@ class DatastoreClusterTest {
     }
 
     @Test
-    void whatALeaseHoldsIsToldAnywhereHoweverMuchItIs() throws Exception {
+    void followerReturnsLeaseKeysThatExceedRpcSizeLimit() throws Exception {
         int keyBytes = 1 << 20;
         try (TestCluster cluster = new TestCluster(temp, settings -> {}).startAll()) {
             Datastore follower = cluster.member(cluster.follower());
             LeaseStatus lease = get(follower.grantLease(0, 600));
             List<Bytes> keys = new ArrayList<>();
-            for (byte i = 0; i < 17; i++) { // more than a frame between members can carry
+            for (byte i = 0; i < 17; i++) { // more than fits in one RPC frame
                 byte[] key = new byte[keyBytes];
                 key[0] = i;
                 keys.add(Bytes.wrap(key));
@@ -94,7 +94,7 @@ class DatastoreClusterTest {
     }
 
     @Test
-    void leasesAreKeptByTheLeaderAndAskedForAnywhere() throws Exception {
+    void followerServesLeaseCallsAcrossLeaderChange() throws Exception {
         try (TestCluster cluster = new TestCluster(temp, settings -> {}).startAll()) {
             Datastore follower = cluster.member(cluster.follower());
 
@@ -109,7 +109,7 @@ class DatastoreClusterTest {
             assertThat(get(follower.leases())).containsExactly(lease.id());
             assertThat(get(follower.keepLeaseAlive(12345))).isZero();
 
-            // The next leader knows it, too, and lets it live for its whole time again.
+            // The new leader knows the lease too, and renews it for its full TTL.
             cluster.stop(cluster.leader());
             assertThat(get(follower.keepLeaseAlive(lease.id()))).isEqualTo(600);
 
@@ -126,7 +126,7 @@ class DatastoreClusterTest {
     }
 
     @Test
-    void whenTheLeaderClosesTheOthersGoOnAndItCatchesUp() throws Exception {
+    void clusterContinuesWhenLeaderClosesAndOldLeaderCatchesUp() throws Exception {
         try (TestCluster cluster = new TestCluster(temp, settings -> {}).startAll()) {
             put(cluster.member(0), "a", "1");
             int leader = cluster.leader();
@@ -144,7 +144,7 @@ class DatastoreClusterTest {
     }
 
     @Test
-    void leadershipMovesOnRequestWithoutALostWrite() throws Exception {
+    void leadershipTransferLosesNoAcknowledgedWrite() throws Exception {
         try (TestCluster cluster = new TestCluster(temp, settings -> {}).startAll()) {
             int leader = cluster.leader();
             List<CompletableFuture<OpResult.Put>> answers = new ArrayList<>();
@@ -179,7 +179,7 @@ class DatastoreClusterTest {
     }
 
     @Test
-    void aFollowerThatLacksWhatTheLogDroppedIsSentTheDatabase() throws Exception {
+    void followerInstallsSnapshotAfterLogCompaction() throws Exception {
         try (TestCluster cluster =
                 new TestCluster(temp, settings -> settings.snapshotEntries(50).logTailEntries(10)).startAll()) {
             int lagging = cluster.follower();
@@ -209,7 +209,7 @@ class DatastoreClusterTest {
     }
 
     @Test
-    void aWriteWhoseOutcomeIsUnknownIsReportedAsSuch() throws Exception {
+    void writeWithoutQuorumReportsUnknownOutcome() throws Exception {
         try (TestCluster cluster =
                 new TestCluster(temp, settings -> settings.requestTimeout(Duration.ofSeconds(3))).startAll()) {
             put(cluster.member(0), "a", "1");
@@ -225,8 +225,8 @@ class DatastoreClusterTest {
             Datastore alone = cluster.member(leader);
             CompletableFuture<OpResult.Put> put = alone.put(Op.Put.of(Bytes.utf8("b"), Bytes.utf8("2")));
 
-            // It entered the log of the leader, or found that one stepped down already; never "failed" in the first
-            // case.
+            // The write either entered the leader's log, and must not be reported as failed, or found that the leader
+            // had stepped down.
             assertThat(Failures.kindOf(put)).isIn(Kind.OUTCOME_UNKNOWN, Kind.NO_LEADER);
             assertThat(Failures.kindOf(alone.checkLinearizable())).isIn(Kind.NO_LEADER, Kind.TIMEOUT);
             assertThat(get(alone.range(Op.Range.of(KeyRange.all()), ReadLevel.SERIALIZABLE))
@@ -249,7 +249,7 @@ class DatastoreClusterTest {
     }
 
     @Test
-    void aLeaderThatFailsLeavesTheGroupToTheOthers() throws Exception {
+    void othersElectNewLeaderAfterLeaderHasFatalError() throws Exception {
         try (TestCluster cluster = new TestCluster(temp, settings -> {}).startAll()) {
             put(cluster.member(0), "a", "1");
             int failed = cluster.leader();

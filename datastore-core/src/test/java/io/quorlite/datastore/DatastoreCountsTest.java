@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One member on its real log. */
+/** Tests the metrics of a single member with a real Raft log. */
 @RealTime
 class DatastoreCountsTest {
     private static final Bytes A = Bytes.utf8("a");
@@ -44,7 +44,7 @@ class DatastoreCountsTest {
     }
 
     @Test
-    void countsOperationsAsTheyAreCarriedOut() throws Exception {
+    void countsKeyOperations() throws Exception {
         get(store.put(Op.Put.of(A, B)));
         assertThat(List.of(counts.puts(), counts.keys(), counts.txns())).containsExactly(1L, 1L, 0L);
 
@@ -67,7 +67,7 @@ class DatastoreCountsTest {
 
     @Test
     @Full
-    void countsWhatBecomesOfLeases() throws Exception {
+    void countsLeaseGrantsRenewalsRevocationsAndExpiries() throws Exception {
         long lease = get(store.grantLease(0, 600)).id();
         get(store.put(Op.Put.of(A, B, lease)));
         get(store.put(Op.Put.of(B, B, lease)));
@@ -86,7 +86,7 @@ class DatastoreCountsTest {
     }
 
     @Test
-    void measuresTheDiskAndSeesTheLeader() throws Exception {
+    void recordsSyncsCommitsAndLeaderChanges() throws Exception {
         long syncs = counts.replication().syncs().total();
         long commits = counts.commits().total();
 
@@ -97,7 +97,7 @@ class DatastoreCountsTest {
         assertThat(counts.commits().total()).isGreaterThan(commits);
         assertThat(counts.replication().entries()).isPositive();
         assertThat(counts.leaderChanges()).isEqualTo(1);
-        // The store writes records of its own at its start.
+        // The store proposes system records at startup.
         TestCluster.await("an end of what is pending", () -> counts.proposalsPending() == 0);
         assertThat(counts.proposalsFailed()).isZero();
     }

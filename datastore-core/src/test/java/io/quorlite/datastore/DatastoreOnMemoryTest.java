@@ -32,7 +32,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The whole of a member but for the Raft engine. */
+/** Tests a complete member with an in-memory log instead of the Raft library. */
 class DatastoreOnMemoryTest {
     @TempDir
     Path temp;
@@ -54,7 +54,7 @@ class DatastoreOnMemoryTest {
     }
 
     @Test
-    void anEmptyStoreIsAtRevisionOne() throws Exception {
+    void emptyStoreIsAtRevisionOne() throws Exception {
         RangeResult all = get(store.range(Op.Range.of(KeyRange.all()), ReadLevel.LINEARIZABLE));
 
         assertThat(all).isEqualTo(new RangeResult(1, List.of(), 0, false));
@@ -112,7 +112,7 @@ class DatastoreOnMemoryTest {
     }
 
     @Test
-    void readOnlyTransactionsTakeNoPlaceInTheLog() throws Exception {
+    void readOnlyTransactionsAreNotWrittenToLog() throws Exception {
         put("a", "1");
         long index = store.status().appliedIndex();
 
@@ -123,7 +123,7 @@ class DatastoreOnMemoryTest {
     }
 
     @Test
-    void compactionRefusesOlderReadsAndRemovesRows() throws Exception {
+    void compactionRejectsOlderReadsAndRemovesRows() throws Exception {
         for (int i = 0; i < 20; i++) {
             put("a", "value-" + i);
         }
@@ -141,7 +141,7 @@ class DatastoreOnMemoryTest {
     }
 
     @Test
-    void watchersSeeEveryRevisionWithTheVersionBefore() throws Exception {
+    void watchDeliversEveryRevisionWithPreviousValue() throws Exception {
         put("a", "1");
         RecordingSink sink = new RecordingSink();
         try (WatchStream stream = store.watch(sink)) {
@@ -161,14 +161,14 @@ class DatastoreOnMemoryTest {
     }
 
     @Test
-    void aCompactionInTheSameBatchTakesNoVersionBeforeFromItsWatchers() throws Exception {
+    void watchGetsPreviousValueDespiteCompactionInSameBatch() throws Exception {
         put("a", "1");
         RecordingSink sink = new RecordingSink();
         try (WatchStream stream = store.watch(sink)) {
             stream.create(new WatchRequest(KeyRange.all(), 0, 0, true, false, false, false));
             sink.await(all -> !all.isEmpty());
 
-            // More than may be in flight, so that what follows shares an entry.
+            // Exceed the in-flight limit, so that later commands share an entry.
             List<CompletableFuture<?>> answers = new ArrayList<>();
             for (int i = 0; i < 200; i++) {
                 answers.add(store.put(Op.Put.of(key("a"), key("value-" + i))));
@@ -185,7 +185,7 @@ class DatastoreOnMemoryTest {
     }
 
     @Test
-    void aWatcherOfCompactedHistoryIsTold() throws Exception {
+    void watchFromCompactedRevisionGetsCompactedMessage() throws Exception {
         for (int i = 0; i < 5; i++) {
             put("a", "value-" + i);
         }
@@ -201,7 +201,7 @@ class DatastoreOnMemoryTest {
     }
 
     @Test
-    void leasesCarryKeysAndTakeThemAlong() throws Exception {
+    void revokingLeaseDeletesAttachedKeys() throws Exception {
         LeaseStatus granted = get(store.grantLease(0, 60));
         get(store.put(Op.Put.of(key("b"), key("2"), granted.id())));
         get(store.put(Op.Put.of(key("a"), key("1"), granted.id())));
@@ -226,7 +226,7 @@ class DatastoreOnMemoryTest {
 
     @Test
     @Full
-    void anExpiredLeaseIsRevokedWithItsKeys() throws Exception {
+    void expiredLeaseIsRevokedWithItsKeys() throws Exception {
         RecordingSink sink = new RecordingSink();
         try (WatchStream stream = store.watch(sink)) {
             stream.create(WatchRequest.of(KeyRange.all(), 0));
@@ -242,7 +242,7 @@ class DatastoreOnMemoryTest {
     }
 
     @Test
-    void refusesBadLeases() throws Exception {
+    void rejectsInvalidLeaseRequests() throws Exception {
         get(store.grantLease(7, 60));
 
         assertThat(Failures.kindOf(store.grantLease(7, 60))).isEqualTo(Kind.LEASE_EXISTS);
@@ -251,7 +251,7 @@ class DatastoreOnMemoryTest {
     }
 
     @Test
-    void refusesBadRequests() {
+    void rejectsInvalidRequests() {
         Op.Put twice = Op.Put.of(key("a"), key("1"));
 
         assertThat(Failures.kindOf(store.put(Op.Put.of(Bytes.EMPTY, key("1"))))).isEqualTo(Kind.EMPTY_KEY);
@@ -266,7 +266,7 @@ class DatastoreOnMemoryTest {
     }
 
     @Test
-    void aFullQuotaTakesOnlyWhatFreesSpace() throws Exception {
+    void exhaustedQuotaAllowsOnlyDeletesCompactionsAndSystemWrites() throws Exception {
         put("a", "1");
         store.close();
         store = open(DatastoreConfig.builder(temp).quotaBytes(1));
@@ -282,7 +282,7 @@ class DatastoreOnMemoryTest {
     }
 
     @Test
-    void aQuotaThatIsRaisedTakesWritesAgainAtOnce() throws Exception {
+    void raisingQuotaAllowsWritesImmediately() throws Exception {
         put("a", "1");
         store.quotaBytes(1);
         assertThat(Failures.kindOf(store.put(Op.Put.of(key("b"), key("2"))))).isEqualTo(Kind.NO_SPACE);
@@ -296,7 +296,7 @@ class DatastoreOnMemoryTest {
     }
 
     @Test
-    void whoWasRefusedForTheQuotaFindsTheAlarmUntilThereIsRoom() throws Exception {
+    void quotaAlarmStaysUntilRejectedWriteWouldFit() throws Exception {
         put("a", "1");
         store.quotaBytes(store.status().databaseBytesInUse() + 1_000);
         assertThat(store.status().alarms()).isEmpty();
@@ -310,7 +310,7 @@ class DatastoreOnMemoryTest {
     }
 
     @Test
-    void alarmsHoldUntilTheyAreCleared() throws Exception {
+    void raisedAlarmsBlockWritesUntilCleared() throws Exception {
         put("a", "1");
         Alarm noSpace = new Alarm(0, Alarm.Type.NOSPACE);
         Alarm corrupt = new Alarm(0, Alarm.Type.CORRUPT);
@@ -351,7 +351,7 @@ class DatastoreOnMemoryTest {
     }
 
     @Test
-    void manyCallersAtOnceGetTheirOwnAnswersWithoutAGap() throws Exception {
+    void concurrentWritesGetConsecutiveRevisionsInOrder() throws Exception {
         List<CompletableFuture<OpResult.Put>> answers = new ArrayList<>();
         for (int i = 0; i < 2_000; i++) {
             answers.add(store.put(Op.Put.of(key("key-" + i % 50), key("value-" + i))));
@@ -370,7 +370,7 @@ class DatastoreOnMemoryTest {
     }
 
     @Test
-    void aWriteIsVisibleToWhoeverWasToldOfIt() throws Exception {
+    void acknowledgedWriteIsVisibleToSerializableRead() throws Exception {
         for (int i = 0; i < 200; i++) {
             long revision = put("a", "value-" + i);
             RangeResult read = get(store.range(Op.Range.of(KeyRange.single(key("a"))), ReadLevel.SERIALIZABLE));
@@ -380,7 +380,7 @@ class DatastoreOnMemoryTest {
     }
 
     @Test
-    void closingEndsEverythingAndIsIdempotent() throws Exception {
+    void closeStopsRequestsAndWatchesAndIsIdempotent() throws Exception {
         RecordingSink sink = new RecordingSink();
         WatchStream stream = store.watch(sink);
         CompletableFuture<Void> terminated = store.terminated();
@@ -398,7 +398,7 @@ class DatastoreOnMemoryTest {
     }
 
     @Test
-    void aWatcherCanTellAnOrderlyCloseFromAFailure() {
+    void watchSinkGetsClosedInsteadOfFailOnCleanClose() {
         List<String> told = new ArrayList<>();
         WatchSink sink = new WatchSink() {
             @Override
@@ -430,7 +430,7 @@ class DatastoreOnMemoryTest {
     }
 
     @Test
-    void aSecondOpenOfTheDirectoryIsRefused() {
+    void rejectsSecondOpenOfDirectory() {
         org.assertj.core.api.Assertions.assertThatThrownBy(() -> open(DatastoreConfig.builder(temp)))
                 .isInstanceOf(java.io.IOException.class)
                 .hasMessageContaining("in use");
@@ -438,7 +438,7 @@ class DatastoreOnMemoryTest {
     }
 
     @Test
-    void withoutALeaderWritesAndReadsSayNoLeader() throws Exception {
+    void writesAndLinearizableReadsFailWithoutLeader() throws Exception {
         store.close();
         MemoryReplication[] log = new MemoryReplication[1];
         var group = new io.quorlite.replication.memory.MemoryGroup(List.of(new io.quorlite.replication.Member(

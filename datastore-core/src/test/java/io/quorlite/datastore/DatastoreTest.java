@@ -27,7 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One member on its real log. */
+/** Tests a single member with a real Raft log. */
 @RealTime
 @SafetyVerdict
 class DatastoreTest {
@@ -35,7 +35,7 @@ class DatastoreTest {
     Path temp;
 
     @Test
-    void theExampleOfTheDocumentationRuns() throws Exception {
+    void documentationExampleRuns() throws Exception {
         Path dir = temp.resolve("example");
 
         try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(dir))) {
@@ -50,12 +50,12 @@ class DatastoreTest {
     }
 
     @Test
-    void silentWatchesHearWhereTheStoreStandsBeforeAKubernetesApiServerCompactsIt() {
+    void defaultProgressIntervalIsBelowHalfOfKubernetesCompactionAge() {
         Duration compacted = Duration.ofMinutes(5);
 
         Duration silence = DatastoreConfig.inDirectory(temp)
                 .watchProgressInterval()
-                .multipliedBy(2); // one tick may pass in silence
+                .multipliedBy(2); // one tick may pass without a notification
 
         assertThat(silence).isLessThan(compacted);
     }
@@ -83,7 +83,7 @@ class DatastoreTest {
     }
 
     @Test
-    void whatACrashLeavesIsReplayedFromTheLog() throws Exception {
+    void replaysLogAfterCrash() throws Exception {
         Path dir = temp.resolve("d");
         Path crashed = temp.resolve("crashed");
         HashResult hash;
@@ -94,7 +94,7 @@ class DatastoreTest {
             hash = TestCluster.get(store.hash(0));
             copy(dir, crashed);
         }
-        // As after a loss of power: of the database only what was synced is there.
+        // Simulate a power loss: only the synced part of the database remains.
         Files.delete(crashed.resolve("db/quorlite.db-wal"));
         Files.deleteIfExists(crashed.resolve("db/quorlite.db-shm"));
 
@@ -107,7 +107,7 @@ class DatastoreTest {
     }
 
     @Test
-    void theLogIsCutAndTheMemberStartsFromItsDatabase() throws Exception {
+    void restartsFromDatabaseAfterLogCompaction() throws Exception {
         DatastoreConfig config = DatastoreConfig.builder(temp.resolve("d"))
                 .snapshotEntries(50)
                 .logTailEntries(10)
@@ -128,7 +128,7 @@ class DatastoreTest {
     }
 
     @Test
-    void manyAtOnceGetTheirOwnAnswersInOrder() throws Exception {
+    void concurrentWritesGetConsecutiveRevisionsInOrder() throws Exception {
         try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(temp.resolve("d")))) {
             List<CompletableFuture<OpResult.Put>> answers = new ArrayList<>();
             for (int i = 0; i < 1_000; i++) {
@@ -142,7 +142,7 @@ class DatastoreTest {
     }
 
     @Test
-    void aSecondOpenAndAnotherClusterAreRefused() throws Exception {
+    void rejectsSecondOpenAndDifferentClusterToken() throws Exception {
         Path dir = temp.resolve("d");
         try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(dir))) {
             TestCluster.put(store, "a", "1");
@@ -158,7 +158,7 @@ class DatastoreTest {
     }
 
     @Test
-    void aDatabaseThatIsNoneIsRefusedAndEverythingIsLetGoAgain() throws Exception {
+    void failedOpenOfInvalidDatabaseReleasesDirectory() throws Exception {
         Path dir = temp.resolve("d");
         DatastoreConfig config = DatastoreConfig.inDirectory(dir);
         try (Datastore store = Datastore.open(config)) {

@@ -128,7 +128,7 @@ class DeepSqlTest {
     }
 
     @Test
-    void rejectsWhatWouldOverflowALargeStack() throws Exception {
+    void rejectsStatementsThatWouldOverflowLargeStack() throws Exception {
         String terms = "+1".repeat(900);
         assertTooLarge("WITH c0(x) AS (SELECT 1)"
                 + each(100, i -> ", c" + i + "(x) AS (SELECT x" + terms + " FROM c" + (i - 1) + ")")

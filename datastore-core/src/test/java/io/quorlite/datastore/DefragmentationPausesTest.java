@@ -19,9 +19,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is left of the writer's time while somebody reads for long. */
+/** Tests that defragmentation leaves time for writes during a long read. */
 final class DefragmentationPausesTest {
-    /** Each try to cut the log holds up the writer for so long. */
+    /** How long each attempt to truncate the WAL blocks the writer. */
     private static final long TRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     @TempDir
@@ -48,13 +48,13 @@ final class DefragmentationPausesTest {
     }
 
     @Test
-    void aLongReaderIsWaitedForAtTheReadersCostNotTheWriters() throws Exception {
+    void backsOffWhileLongReadBlocksWalTruncation() throws Exception {
         Defragmentation defragmentation = new Defragmentation(state, () -> false, steps, failures::add);
         CompletableFuture<DefragmentResult> given = defragmentation.start(Duration.ofHours(1));
         try (Connection reader = DriverManager.getConnection("jdbc:sqlite:" + file());
                 Statement statement = reader.createStatement();
                 ResultSet row = statement.executeQuery("SELECT name FROM sqlite_schema")) {
-            assertThat(row.next()).isTrue(); // and others follow, so that it goes on
+            assertThat(row.next()).isTrue(); // more rows follow, so the read stays open
             state.write((store, machine) -> {
                 store.begin();
                 store.commit(1, 1, 0);

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A store that was full of small values gives its room back while it is used. */
+/** Tests online defragmentation of a store in which half of many small values were deleted. */
 @Timeout(180)
 final class DefragmentationTest {
     private static final int KEYS = 4_000;
@@ -68,7 +68,7 @@ final class DefragmentationTest {
     }
 
     @Test
-    void theFilesShrinkToWhatTheDataNeeds() throws IOException {
+    void shrinksFilesToSizeOfData() throws IOException {
         long before = onDisk();
 
         DefragmentResult given = store.defragment(LONG).join();
@@ -81,7 +81,7 @@ final class DefragmentationTest {
     }
 
     @Test
-    void whatIsWrittenMeanwhileIsThere() {
+    void keepsConcurrentWrites() {
         CompletableFuture<DefragmentResult> given = store.defragment(LONG);
         int writes = 0;
         do {
@@ -98,7 +98,7 @@ final class DefragmentationTest {
     }
 
     @Test
-    void whatTheTimeWasTooShortForIsDoneByTheNextCall() {
+    void nextCallFinishesTimedOutDefragmentation() {
         DefragmentResult first = store.defragment(Duration.ZERO).join();
         assertThat(first.complete()).isFalse();
 

@@ -21,7 +21,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What members of release 0.1 have on their disks opens, whole. {@code golden/v1/README.md} says how this was written.
+ * Tests that a data directory of release 0.1 opens with all its data. {@code golden/v1/README.md} describes the
+ * fixture.
  */
 @Timeout(60)
 class DirectoryOfFormat1Test {
@@ -29,7 +30,7 @@ class DirectoryOfFormat1Test {
     private static final long MEMBER_ID = 0x396de23eecc5b72fL;
     private static final long LEASE_SECONDS = 36_000_000;
 
-    /** As its writer said it. */
+    /** The hash that release 0.1 reported when it wrote the fixture. */
     private static final HashResult HASH = new HashResult(1_183_500_681, 11, 6, 11);
 
     private static final KeyValue A = version("a", "4", 2, 8, 4, 0);
@@ -46,7 +47,7 @@ class DirectoryOfFormat1Test {
     }
 
     @Test
-    void isStillTheSameMember() throws Exception {
+    void keepsMemberIdentity() throws Exception {
         try (Datastore store = open()) {
             assertThat(store.status().clusterId()).isEqualTo(CLUSTER_ID);
             assertThat(store.status().replication().memberId()).isEqualTo(MEMBER_ID);
@@ -56,7 +57,7 @@ class DirectoryOfFormat1Test {
     }
 
     @Test
-    void hasAllThatWasAcknowledged() throws Exception {
+    void keepsAllAcknowledgedData() throws Exception {
         try (Datastore store = open()) {
             assertThat(read(store, 0)).containsExactly(A, D, LEASED_1, LEASED_2);
             assertThat(read(store, 10)).containsExactly(A, D, LEASED_1);
@@ -76,7 +77,7 @@ class DirectoryOfFormat1Test {
     }
 
     @Test
-    void takesWritesAndOpensAgain() throws Exception {
+    void acceptsWritesAndReopens() throws Exception {
         try (Datastore store = open()) {
             assertThat(put(store, "a", "5")).isEqualTo(12);
             get(store.compactLog());

@@ -68,7 +68,7 @@ class DirectoryOfFormat2Test {
     }
 
     @Test
-    void takesWritesBeforeAndAfterFinalizingTheUpgrade() throws Exception {
+    void acceptsWritesBeforeAndAfterFinalizingUpgrade() throws Exception {
         try (Datastore store = open()) {
             assertThat(put(store, "a", "4")).isEqualTo(6);
             DatabasesTest.run(store, "shop", "INSERT INTO item (name) VALUES ('before')");

@@ -4,7 +4,7 @@ import io.quorlite.disk.Volume;
 import io.quorlite.history.Store;
 import java.util.function.LongSupplier;
 
-/** Surroundings whose disk is not the machine's. */
+/** Creates member environments with a fake disk volume. */
 final class Disks {
     private static final Volume ENDLESS = new Volume() {
         @Override
@@ -20,7 +20,7 @@ final class Disks {
 
     private Disks() {}
 
-    /** One that is never full, and has no reserve. */
+    /** Returns an environment whose disk is never full and has no reserve file. */
     static Surroundings endless(
             LongSupplier nanoClock, LongSupplier random, Surroundings.Threads threads, Store.Factory stores) {
         return endless(nanoClock, random, threads, stores, HeapLimits.ofThisProcess());
@@ -35,7 +35,7 @@ final class Disks {
         return new Surroundings(nanoClock, random, threads, stores, directory -> ENDLESS, heap);
     }
 
-    /** The machine's surroundings, but for the disk. */
+    /** Returns the real environment, with {@code volume} as its disk. */
     static Surroundings on(Volume volume) {
         Surroundings real = Surroundings.REAL;
         return new Surroundings(real.nanoClock(), real.random(), real.threads(), real.stores(), directory -> volume);

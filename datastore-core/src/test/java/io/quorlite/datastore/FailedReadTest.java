@@ -38,7 +38,7 @@ class FailedReadTest {
     }
 
     @Test
-    void theMemberKeepsServingIfItsDataIsIntact() throws Exception {
+    void memberKeepsServingIfItsDataIsIntact() throws Exception {
         try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(temp))) {
             put(store, "a", "1");
 
@@ -54,7 +54,7 @@ class FailedReadTest {
     }
 
     @Test
-    void theCheckFindsARowThatIsReallyGone() throws Exception {
+    void checkRaisesCorruptAlarmIfRowIsMissing() throws Exception {
         try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(temp))) {
             put(store, "a", "1");
             put(store, "a", "2");

@@ -5,11 +5,11 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Reads from a future why the store refused. */
+/** Extracts the error kind from a failed future. */
 final class Failures {
     private Failures() {}
 
-    /** The kind of refusal that {@code future} fails with, within half a minute. */
+    /** Waits up to 30 seconds for {@code future} to fail with a {@code DatastoreException}, and returns its kind. */
     static DatastoreException.Kind kindOf(CompletableFuture<?> future) {
         try {
             Object value = future.get(30, TimeUnit.SECONDS);

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members that hear of writes later than who made them. */
+/** Tests backups on followers and joining members, which apply writes later than the leader. */
 @Timeout(120)
 @RealTime
 @SafetyVerdict
@@ -38,7 +38,7 @@ class FollowerBackupTest {
 
     @Test
     @Full
-    void whatWasAcknowledgedBeforeIsInIt() throws Exception {
+    void followerBackupContainsAllAcknowledgedWrites() throws Exception {
         Datastore leader = cluster.start("n1");
         Datastore follower = cluster.addVoter("n2", 2);
         for (int i = 0; i < WRITES; i++) {
@@ -49,7 +49,7 @@ class FollowerBackupTest {
     }
 
     @Test
-    void aNewcomerWithoutDataMakesNone() throws Exception {
+    void joiningMemberWithoutDataRejectsBackup() throws Exception {
         put(cluster.start("n1"), "a", "1");
         Datastore newcomer = cluster.invite("n2", 2);
 

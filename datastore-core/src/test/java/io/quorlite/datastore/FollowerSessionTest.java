@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A session on a member that does not lead is no other than one on the leader. */
+/** Tests that an SQL session on a follower behaves like one on the leader. */
 @Full
 @Timeout(180)
 @RealTime

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What becomes of data whose place a backup has taken. */
+/** Tests the conversion of the data that a restore replaced into a backup. */
 @Timeout(120)
 @RealTime
 @SafetyVerdict
@@ -27,7 +27,7 @@ class FormerDataTest {
     Path temp;
 
     @Test
-    void hashesDoNotWaitUntilItIsABackup() throws Exception {
+    void hashDoesNotWaitForConversionToBackup() throws Exception {
         ScheduledSteps steps = new ScheduledSteps();
         Surroundings real = Surroundings.REAL;
         Surroundings surroundings = new Surroundings(
@@ -67,7 +67,7 @@ class FormerDataTest {
     }
 
     @Test
-    void aStartGoesOnWithWhatAKillLeftHalfDone() throws Exception {
+    void restartResumesInterruptedConversion() throws Exception {
         DatastoreConfig config = DatastoreConfig.inDirectory(temp.resolve("node"));
         try (Datastore store = Datastore.open(config)) {
             await("a leader", () -> store.status().replication().isLeader());
@@ -83,7 +83,10 @@ class FormerDataTest {
         }
     }
 
-    /** Copies a database in the middle of a change, of which some is in the file. */
+    /**
+     * Copies a database in the middle of a transaction, with uncommitted pages in the file, as a killed process would
+     * leave it.
+     */
     private void killed(Path database, Path copy) throws Exception {
         Path changed = Files.copy(database, temp.resolve("changed.db"));
         try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + changed);

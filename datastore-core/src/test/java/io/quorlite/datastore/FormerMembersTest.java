@@ -28,12 +28,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What belonged to a member ends with it, whoever removes it, and also where the one who does dies over it. */
+/** Tests that a removed member's system records are deleted, even if the leader fails during the removal. */
 @RealTime
 @SafetyVerdict
 class FormerMembersTest {
     private static final String KEYS = "key/";
-    /** More than fit into one transaction. */
+    /** More records than fit in one transaction. */
     private static final int KEYS_OF_EACH = SystemTxn.CHANGES_MAX + 10;
 
     @TempDir
@@ -93,7 +93,7 @@ class FormerMembersTest {
     }
 
     @Test
-    void whatOneSaidOfItsDiskIsOfNoUseWithoutIt() throws Exception {
+    void cleansUpFullDiskRecordOfRemovedMember() throws Exception {
         String disk = "disk-full/0000000000000009";
         get(member(1).system().commit(SystemTxn.put(disk, Bytes.utf8("full"))));
 
@@ -102,7 +102,7 @@ class FormerMembersTest {
     }
 
     @Test
-    void theRemovalIsDoneWhenNothingIsLeftOfTheMember() throws Exception {
+    void removalCompletesAfterMembersRecordsAreDeleted() throws Exception {
         get(member(1).membership().remove(3));
 
         assertThat(hasAnything(member(1), 3)).isFalse();
@@ -113,9 +113,9 @@ class FormerMembersTest {
     }
 
     @Test
-    void theNextLeaderClearsWhatTheOneBeforeDidNotComeTo() throws Exception {
+    void newLeaderFinishesInterruptedCleanup() throws Exception {
         await("all that n2 has yet to apply", () -> hasAnything(member(2), 3));
-        // As far as a leader comes that dies over it: the group has changed, and its records say what they said.
+        // Simulate a leader that fails in mid-removal: the membership has changed, but the records have not.
         get(member(1).node().replication().changeMember(new MemberChange.Remove(3)));
         group.elect(2);
 
@@ -124,7 +124,7 @@ class FormerMembersTest {
     }
 
     @Test
-    void whatIsWrittenForAFormerMemberLaterGoesToo() throws Exception {
+    void deletesRecordsWrittenAfterRemoval() throws Exception {
         get(member(1).membership().remove(3));
 
         get(member(2).system().commit(SystemTxn.put(KEYS + "3/late", Bytes.utf8("k"))));
@@ -133,7 +133,7 @@ class FormerMembersTest {
     }
 
     @Test
-    void theGuardAnswersForEveryWayOfTakingAVoterAway() {
+    void quorumGuardChecksEveryActionThatTakesVoterAway() {
         group.report(new MemberProgress(2, 0, 400, false));
         ClusterMembers members = member(1).membership();
 

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A member on a disk that says how much room it has. */
+/** Tests a member on a fake volume whose free space the test controls. */
 @RealTime
 @SafetyVerdict
 class FullDiskTest {
@@ -73,7 +73,7 @@ class FullDiskTest {
     }
 
     @Test
-    void aFullDiskTakesOnlyWhatFreesSpaceUntilThereIsRoomAgain() throws Exception {
+    void fullDiskRejectsGrowthUntilSpaceIsFreed() throws Exception {
         TestCluster.put(store, "a", "1");
         TestCluster.put(store, "event", "1");
 
@@ -100,9 +100,11 @@ class FullDiskTest {
         assertThat(store.status().alarms()).isEmpty();
     }
 
-    /** The real disk has room: it is the member that needs what is left. */
+    /**
+     * The real disk has space. The backup is rejected because the member must keep the reported free space for itself.
+     */
     @Test
-    void noBackupTakesWhatDeletionsNeed() throws Exception {
+    void rejectsBackupThatWouldUseSpaceNeededForDeletions() throws Exception {
         TestCluster.put(store, "a", "1");
         free(10 * MIB, Room.FULL);
 
@@ -114,7 +116,7 @@ class FullDiskTest {
     }
 
     @Test
-    void littleRoomIsToldWhileEverythingIsStillTaken() throws Exception {
+    void scarceSpaceIsReportedButWritesAreAccepted() throws Exception {
         free(1L << 30, Room.SCARCE);
 
         TestCluster.put(store, "a", "1");
@@ -122,7 +124,7 @@ class FullDiskTest {
     }
 
     @Test
-    void aWriteThatFindsNoRoomEndsTheMemberInWordsAndGivesTheReserveBack() throws Exception {
+    void diskFullErrorStopsMemberAndReleasesReserve() throws Exception {
         Path reserve = temp.resolve("reserve");
         TestCluster.await("a reserve", () -> Files.exists(reserve) && Files.size(reserve) > 0);
         CompletableFuture<Void> terminated = store.terminated();
@@ -149,15 +151,16 @@ class FullDiskTest {
         return Op.Put.of(Bytes.utf8(key), Bytes.wrap(new byte[valueBytes]));
     }
 
-    /** It would be made into a backup on that disk first. */
+    /** The etcd snapshot would first be converted to a backup on the same disk. */
     @Test
-    void aSnapshotOfEtcdIsNotEvenReadWhereTheDiskHasNoRoomForIt() throws Exception {
+    void checksDiskSpaceBeforeReadingEtcdSnapshot() throws Exception {
         Path snapshot = temp.resolve("snapshot.db");
         try (FileChannel made = store.openEtcdSnapshot();
                 InputStream in = Channels.newInputStream(made)) {
             Files.copy(in, snapshot);
         }
-        Files.write(snapshot, new byte[32], StandardOpenOption.APPEND); // whoever reads it finds it damaged
+        // corrupts the file, which shows whether it is read
+        Files.write(snapshot, new byte[32], StandardOpenOption.APPEND);
         volume.free = 0;
 
         assertThatThrownBy(() -> store.restoreCluster(snapshot, true, bytes -> {}))

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three members on the real engine, whose disks fill up one after another. */
+/** Tests three members with the real Raft library whose disks fill up one after another. */
 @Full
 @RealTime
 @SafetyVerdict
@@ -69,7 +69,7 @@ class FullDisksTest {
     }
 
     @Test
-    void aLeaderWithAFullDiskLeavesThatToAnotherAndTheRestGoesOn() throws Exception {
+    void leaderWithFullDiskTransfersLeadership() throws Exception {
         int leader = leader();
         int other = (leader + 1) % 3;
 
@@ -81,7 +81,7 @@ class FullDisksTest {
     }
 
     @Test
-    void aMemberWithoutAnyRoomIsLeftBehindAndFollowsOnceItHasSome() throws Exception {
+    void memberWithoutSpaceLagsAndCatchesUpOnceSpaceIsFreed() throws Exception {
         int full = (leader() + 1) % 3;
         int other = (full + 1) % 3;
         fill(full, 0, Room.NONE);
@@ -99,7 +99,7 @@ class FullDisksTest {
     }
 
     @Test
-    void withoutAMajorityThatHasRoomNobodyTakesGrowthAndAllTakeDeletions() throws Exception {
+    void rejectsGrowthButAcceptsDeletesIfNoQuorumHasSpace() throws Exception {
         TestCluster.put(stores.get(0), "a", "1");
         fill(1, LITTLE, Room.FULL);
         fill(2, LITTLE, Room.FULL);

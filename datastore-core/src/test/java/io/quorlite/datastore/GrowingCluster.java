@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 
-/** Members in this process, the first of which began alone and to which others are added by invitation. */
+/** An in-process cluster that starts with one member, to which others are added by invitation. */
 final class GrowingCluster implements AutoCloseable {
     private final Path directory;
     private final Consumer<DatastoreConfig.Builder> settings;
@@ -32,7 +32,7 @@ final class GrowingCluster implements AutoCloseable {
         return directory.resolve(name);
     }
 
-    /** As at the first start, except for how it came to its group. */
+    /** Returns a member's base configuration, without its peer address or invitation. */
     DatastoreConfig.Builder config(String name) {
         DatastoreConfig.Builder config =
                 DatastoreConfig.builder(directory(name)).name(name);
@@ -52,7 +52,10 @@ final class GrowingCluster implements AutoCloseable {
         }
     }
 
-    /** Starts a member with a network, as its directory knows it; at the first start as a group of its own. */
+    /**
+     * Starts a member with a peer port. The first start creates a single-node cluster; later ones use the stored
+     * membership.
+     */
     Datastore start(String name) throws IOException {
         return open(name, config(name).peerAdvertise(address(name)).build());
     }
@@ -63,7 +66,7 @@ final class GrowingCluster implements AutoCloseable {
         return store;
     }
 
-    /** Starts a newcomer that nobody has added yet. */
+    /** Starts a joining member without adding it to the cluster. */
     Datastore invite(String name, long memberId) throws IOException {
         long clusterId = member(running.firstKey()).status().clusterId();
         return open(
@@ -74,7 +77,7 @@ final class GrowingCluster implements AutoCloseable {
                         .build());
     }
 
-    /** Starts a newcomer and adds it without a vote. */
+    /** Starts a new member and adds it as a learner. */
     Datastore addLearner(String name, long memberId) throws Exception {
         Datastore newcomer = invite(name, memberId);
         Member member = new Member(memberId, name, address(name), true);
@@ -82,7 +85,7 @@ final class GrowingCluster implements AutoCloseable {
         return newcomer;
     }
 
-    /** Starts a newcomer, adds it, and gives it a vote once it has caught up. */
+    /** Starts a new member, adds it, and promotes it once it has caught up. */
     Datastore addVoter(String name, long memberId) throws Exception {
         Datastore newcomer = addLearner(name, memberId);
         awaitCaughtUp(memberId);
@@ -101,7 +104,7 @@ final class GrowingCluster implements AutoCloseable {
         });
     }
 
-    /** One change of members. */
+    /** A membership change. */
     interface Change {
         CompletableFuture<Void> on(ClusterMembers members);
     }
@@ -142,7 +145,7 @@ final class GrowingCluster implements AutoCloseable {
         }
     }
 
-    /** Waits until all running members have applied the same. */
+    /** Waits until all running members have the same history hash. */
     @SafetyVerdict
     void awaitEqual() throws Exception {
         await("equal members", () -> {
@@ -166,7 +169,7 @@ final class GrowingCluster implements AutoCloseable {
                 .toList();
     }
 
-    /** Repeats a call that may be refused until the group has settled. */
+    /** Retries a call that may fail until the cluster has stabilized. */
     static <T> T retried(Callable<T> call) throws Exception {
         Object[] result = new Object[1];
         await("success", () -> {
@@ -177,7 +180,7 @@ final class GrowingCluster implements AutoCloseable {
                 return false;
             }
         });
-        @SuppressWarnings("unchecked") // what the call returned
+        @SuppressWarnings("unchecked") // the element is the call's result, a T
         T value = (T) result[0];
         return value;
     }

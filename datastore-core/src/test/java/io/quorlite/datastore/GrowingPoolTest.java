@@ -28,7 +28,7 @@ class GrowingPoolTest {
     }
 
     @Test
-    void tasksThatComeOneByOneShareAThread() throws Exception {
+    void sequentialTasksShareOneThread() throws Exception {
         for (int i = 0; i < 5; i++) {
             pool.submit(() -> {}).get();
             await("an idle thread", ((TransferQueue<Runnable>) pool.getQueue())::hasWaitingConsumer);
@@ -38,7 +38,7 @@ class GrowingPoolTest {
     }
 
     @Test
-    void tasksWaitOnlyWhereAllThreadsWorkAndAreDoneBeforeTheEnd() throws Exception {
+    void queuesTasksOnlyAtThreadLimitAndRunsThemAfterShutdown() throws Exception {
         CountDownLatch begun = new CountDownLatch(3);
         for (int i = 0; i < 3; i++) {
             pool.execute(() -> {

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** From one member to five, on real logs and a real network. */
+/** Tests growing a cluster from one member to five, with real Raft logs and a real network. */
 @Timeout(240)
 @Full
 @RealTime
@@ -40,7 +40,7 @@ class GrowthTest {
     Path temp;
 
     @Test
-    void aMemberMadeWithoutANetworkKeepsItsDataAndGrowsToFiveUnderLoad() throws Exception {
+    void singleNodeWithoutPeerPortKeepsDataAndGrowsToFiveUnderLoad() throws Exception {
         try (GrowingCluster cluster = new GrowingCluster(temp, settings -> {})) {
             try (Datastore plain = cluster.open("n1", cluster.config("n1").build())) {
                 put(plain, "before", "1");
@@ -81,7 +81,7 @@ class GrowthTest {
         }
     }
 
-    /** A group of one never has another leader, so every write is acknowledged or the test fails. */
+    /** Writes until stopped. The leader does not change in this test, so any failed write fails the test. */
     private static void writeUntil(AtomicBoolean stop, Datastore store, List<String> acknowledged) {
         for (int i = 0; !stop.get(); i++) {
             try {
@@ -95,7 +95,7 @@ class GrowthTest {
     }
 
     @Test
-    void aGrownGroupStartsAgainAsItWas() throws Exception {
+    void grownClusterKeepsMembershipAfterRestart() throws Exception {
         try (GrowingCluster cluster = new GrowingCluster(temp, settings -> {})) {
             cluster.start("n1");
             cluster.addVoter("n2", 2);
@@ -105,7 +105,7 @@ class GrowthTest {
                 cluster.stop(name);
             }
 
-            for (String name : List.of("n1", "n2", "n3")) { // told nothing: their directories know
+            for (String name : List.of("n1", "n2", "n3")) { // the membership comes from the directories
                 cluster.open(name, cluster.config(name).build());
             }
 
@@ -117,7 +117,7 @@ class GrowthTest {
     }
 
     @Test
-    void aMemberThatMovedTellsTheOthersWhere() throws Exception {
+    void movedMemberAnnouncesItsNewAddress() throws Exception {
         try (GrowingCluster cluster = new GrowingCluster(temp, settings -> {})) {
             cluster.start("n1");
             cluster.addVoter("n2", 2);
@@ -131,7 +131,7 @@ class GrowthTest {
                     "new address",
                     () -> cluster.member("n3").members().stream()
                             .anyMatch(member -> member.peerAddress().equals(moved)));
-            // Who starts again knows it still, although it was configured with the old one.
+            // A restarted member still knows the new address, although the member was added with the old one.
             cluster.stop("n1");
             Datastore again = cluster.start("n1");
             assertThat(again.members()).extracting(Member::peerAddress).contains(moved);
@@ -140,7 +140,7 @@ class GrowthTest {
     }
 
     @Test
-    void aNewcomerWithoutWhatTheLogDroppedIsSentTheDatabase() throws Exception {
+    void joiningMemberInstallsSnapshotAfterLogCompaction() throws Exception {
         try (GrowingCluster cluster = new GrowingCluster(
                 temp, settings -> settings.snapshotEntries(50).logTailEntries(10))) {
             Datastore first = cluster.start("n1");
@@ -161,7 +161,7 @@ class GrowthTest {
     }
 
     @Test
-    void membersThatGrowOverTlsReplicateAndCopy() throws Exception {
+    void replicatesAndSendsSnapshotsOverTls() throws Exception {
         TestAuthority authority = new TestAuthority("cluster");
         DatastoreConfig.PeerSecurity security = new DatastoreConfig.PeerSecurity(
                 authority.identity(authority.issue(1)), (certificate, memberId) -> null);
@@ -184,7 +184,7 @@ class GrowthTest {
     }
 
     @Test
-    void aNewcomerWaitsToBeAddedAndNeitherCampaignsNorServes() throws Exception {
+    void joiningMemberNeitherCampaignsNorServesUntilAdded() throws Exception {
         try (GrowingCluster cluster = new GrowingCluster(temp, settings -> {})) {
             cluster.start("n1");
             Datastore newcomer = cluster.invite("n2", 2);
@@ -195,7 +195,7 @@ class GrowthTest {
             assertThat(status.lastIndex()).isZero();
             assertThat(newcomer.members()).isEmpty();
 
-            // It can be stopped, started as it is, and added then.
+            // The joining member can be restarted and added afterwards.
             cluster.stop("n2");
             cluster.open("n2", cluster.config("n2").build());
             cluster.change(members -> members.addLearner(new Member(2, "n2", cluster.address("n2"), true)));
@@ -204,7 +204,7 @@ class GrowthTest {
     }
 
     @Test
-    void anInvitationNeedsAnAddressAndADirectoryOfItsOwn() throws Exception {
+    void invitationRequiresPeerAddressAndUnusedDirectory() throws Exception {
         DatastoreConfig.Builder invited =
                 DatastoreConfig.builder(temp.resolve("x")).name("x").invitation(new DatastoreConfig.Invitation(1, 2));
         assertThatThrownBy(() -> Datastore.open(invited.build()))
@@ -224,7 +224,7 @@ class GrowthTest {
     }
 
     @Test
-    void refusesNewcomersWithATakenNameAddressOrId() throws Exception {
+    void rejectsNewMemberWithDuplicateNameAddressOrId() throws Exception {
         try (GrowingCluster cluster = new GrowingCluster(temp, settings -> {})) {
             ClusterMembers members = cluster.start("n1").membership();
             cluster.leader();
@@ -237,7 +237,7 @@ class GrowthTest {
             assertRefused(members, new Member(3, "n3", free, true), "n3 cannot be reached at " + free);
             assertThat(members.all()).hasSize(2);
             get(members.addLearner(
-                    new Member(2, "n2", cluster.address("n2"), true))); // whoever lost the answer asks again
+                    new Member(2, "n2", cluster.address("n2"), true))); // a retry after a lost response succeeds
         }
     }
 
@@ -248,7 +248,7 @@ class GrowthTest {
     }
 
     @Test
-    void theLeaderSeesHowFarMembersAreAndWhoIsSilent() throws Exception {
+    void leaderReportsProgressAndUnreachableMembers() throws Exception {
         try (GrowingCluster cluster = new GrowingCluster(temp, settings -> {})) {
             Datastore first = cluster.start("n1");
             cluster.leader();

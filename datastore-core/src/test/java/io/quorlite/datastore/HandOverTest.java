@@ -19,7 +19,7 @@ import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A leader that is stopped in order leaves another one behind. */
+/** Tests that a leader transfers leadership when it shuts down cleanly. */
 @Timeout(180)
 @Full
 @RealTime
@@ -29,13 +29,13 @@ class HandOverTest {
     Path temp;
 
     @Test
-    void leadershipGoesToAVoterThatAnswersWithoutAnElectionOfItsOwn() throws Exception {
+    void transfersLeadershipToReachableVoterInOneTerm() throws Exception {
         try (TestCluster cluster = new TestCluster(temp, settings -> {}).startAll()) {
             put(cluster.member(0), "a", "1");
             cluster.awaitEqual();
             int leader = cluster.leader();
             int online = (leader + 1) % 3;
-            cluster.stop((leader + 2) % 3); // with as long a log as the other, and no answer
+            cluster.stop((leader + 2) % 3); // equally up to date, but unreachable
             await(
                     "silence",
                     () -> cluster.member(leader).membership().progress().stream()
@@ -51,13 +51,13 @@ class HandOverTest {
     }
 
     @Test
-    void allMembersStopAndStartInTurnUnderLoadAndNoWriteIsLost(TestReporter reporter) throws Exception {
+    void rollingRestartUnderLoadLosesNoWrite(TestReporter reporter) throws Exception {
         try (TestCluster cluster = new TestCluster(temp, settings -> {}).startAll()) {
             AtomicBoolean stop = new AtomicBoolean();
             AtomicInteger written = new AtomicInteger();
             AtomicInteger current = new AtomicInteger();
             AtomicLong pauseMax = new AtomicLong();
-            AtomicLong stopping = new AtomicLong(-1); // the member that a client does not talk to just now
+            AtomicLong stopping = new AtomicLong(-1); // the member that the writer currently avoids
             Thread writer = new Thread(
                     () -> {
                         long last = System.nanoTime();
@@ -70,7 +70,7 @@ class HandOverTest {
                                 pauseMax.accumulateAndGet(now - last, Math::max);
                                 last = now;
                             } catch (ExecutionException e) {
-                                // as any client: again
+                                // Retry, as any client would.
                             } catch (Exception e) {
                                 throw new AssertionError(e);
                             }

@@ -21,7 +21,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** Three voters and a learner that share their records; the first one leads. */
+/**
+ * Tests the hash check with three voters and a learner that share their system records. The first voter is the leader.
+ */
 class HashCheckTest {
     private static final Alarm THIRD = new Alarm(3, Alarm.Type.CORRUPT);
 
@@ -73,7 +75,7 @@ class HashCheckTest {
     }
 
     @Test
-    void aDifferenceIsToldAndTheLeadersDataIsGivenToNobody() {
+    void differenceRaisesAlarmAndMakesLeaderUntrusted() {
         apply(1, 7, 7, 7);
         look();
         assertThat(alarms.all()).isEmpty();
@@ -93,7 +95,7 @@ class HashCheckTest {
     }
 
     @Test
-    void theAlarmEndsWithItsReasonWhoeverLeadsThen() {
+    void newLeaderClearsAlarmWhenDifferenceIsResolved() {
         apply(1, 7, 7, 8);
         look();
         group.elect(2);
@@ -107,7 +109,7 @@ class HashCheckTest {
     }
 
     @Test
-    void whatAPersonRaisedStays() {
+    void keepsAlarmRaisedByOperator() {
         alarms.raise(THIRD).join();
         apply(1, 7, 7, 8);
         look();
@@ -117,9 +119,9 @@ class HashCheckTest {
         assertThat(alarms.all()).containsExactly(THIRD);
     }
 
-    /** The leader could not know at first which of two was the wrong one. */
+    /** With only two members reporting, the leader cannot tell which one has diverged. */
     @Test
-    void theAlarmMovesToWhoStandsAlone() {
+    void alarmMovesToMemberInMinority() {
         apply(1, 8, 7, 7);
         HashCheck third = checks.remove(2);
         look();
@@ -132,7 +134,7 @@ class HashCheckTest {
     }
 
     @Test
-    void whoeverIsKnownToBeWrongIsToldOnceAndNoAlarmStopsTheOthers() {
+    void outvotedMemberIsNotifiedOnceWithoutAlarm() {
         add(1, 17, 7, 7, 7);
         look();
         apply(2, 8, 8, 9);
@@ -147,9 +149,9 @@ class HashCheckTest {
         assertThat(checks.get(0).verdict()).as("so that its data can be copied").isEqualTo(Verdict.SOUND);
     }
 
-    /** It is told so at the third look, when the voters have had the same without it for a while. */
+    /** The learner is notified at the third check, after the voters have agreed without it for a while. */
     @Test
-    void aLearnerThatGoesWrongStopsNobodyElse() {
+    void divergedLearnerRaisesNoAlarm() {
         add(1, 17, 7, 7, 7, 7);
         look();
         for (int index = 2; index <= 2 + HashCheck.LOOKS; index++) {
@@ -162,7 +164,7 @@ class HashCheckTest {
     }
 
     @Test
-    void aLeaderHearsItFromItself() {
+    void leaderDetectsItsOwnDivergence() {
         add(1, 17, 7, 7, 7);
         look();
         apply(2, 9, 8, 8);
@@ -176,9 +178,9 @@ class HashCheckTest {
         assertThat(alarms.all()).isEmpty();
     }
 
-    /** The third one was out of reach, but not restarted, when the leader found the difference. */
+    /** The third voter was unreachable, but not restarted, when the leader found the difference. */
     @Test
-    void anAlarmEndsWhenTheOneIsHeardWhoKnowsWhoIsWrong() {
+    void alarmClearsWhenThirdVoterBreaksTie() {
         add(1, 17, 7, 7, 7);
         look();
         group.elect(2);

@@ -22,7 +22,10 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Statements that used to stop or exhaust a member fail alone, while three members serve key-value writes and another database. */
+/**
+ * Tests that statements that could stop or exhaust a member only fail themselves, while three members serve key-value
+ * writes and another database.
+ */
 @Timeout(180)
 @RealTime
 @SingleJdk

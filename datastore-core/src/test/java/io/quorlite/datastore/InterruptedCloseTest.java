@@ -28,7 +28,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A store that is closed on an interrupted thread while its disk still writes, as {@code shutdownNow} around it does.
+ * Tests closing a store on an interrupted thread, as after an executor's {@code shutdownNow}, while a disk write is in
+ * progress.
  */
 @Timeout(180)
 @RealTime
@@ -40,7 +41,7 @@ class InterruptedCloseTest {
 
     @Test
     @SafetyVerdict
-    void keepsTheDirectoryUntilTheLastWriteHasLanded() throws Exception {
+    void keepsDirectoryLockedUntilLastWriteFinishes() throws Exception {
         GatedDisk disk = new GatedDisk();
         Datastore store = open(disk);
         put(store, "before").get(60, TimeUnit.SECONDS);
@@ -56,7 +57,7 @@ class InterruptedCloseTest {
         });
         closer.start();
         await("the close to begin", () -> refusal().contains("still closing"));
-        closer.interrupt(); // and again, while it waits
+        closer.interrupt(); // interrupt again while it waits
         assertThatThrownBy(() -> open(new GatedDisk())).isInstanceOf(IOException.class);
         assertThat(closer.isAlive()).isTrue();
         assertThat(store.terminated()).isNotDone();
@@ -80,17 +81,17 @@ class InterruptedCloseTest {
     }
 
     @Test
-    void whoeverIsToldOfTheEndMayCloseAgain() throws Exception {
+    void terminatedCallbackMayCallCloseAgain() throws Exception {
         Datastore store = open(new GatedDisk());
         CompletableFuture<Void> told = store.terminated().whenComplete((ended, failure) -> store.close());
 
         store.close();
 
-        told.get(30, TimeUnit.SECONDS); // by the thread that closes, maybe after the call here has returned
+        told.get(30, TimeUnit.SECONDS); // completed by the closing thread, possibly after close() returns
     }
 
     @Test
-    void whoeverIsToldOfAWriteMayClose() throws Exception {
+    void writeCallbackMayCallClose() throws Exception {
         GatedDisk disk = new GatedDisk();
         Datastore store = open(disk);
         put(store, "before").get(60, TimeUnit.SECONDS);
@@ -105,7 +106,7 @@ class InterruptedCloseTest {
     }
 
     @Test
-    void whoeverIsToldOfAFailureMayClose() throws Exception {
+    void failureCallbackMayCallClose() throws Exception {
         Datastore store = open(new GatedDisk());
         put(store, "before").get(60, TimeUnit.SECONDS);
         CompletableFuture<String> closed = store.terminated().handle((ended, failure) -> {
@@ -155,7 +156,7 @@ class InterruptedCloseTest {
     private List<Path> openFiles() throws IOException {
         List<Path> found = new ArrayList<>();
         if (!Files.isDirectory(DESCRIPTORS)) {
-            return found; // no Linux
+            return found; // not Linux
         }
         try (Stream<Path> descriptors = Files.list(DESCRIPTORS)) {
             for (Path descriptor : descriptors.toList()) {

@@ -16,10 +16,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An older copy of a member's database takes its place, and nothing that was acknowledged since is lost. */
+/** Tests that replacing a member's database with an older copy loses no acknowledged write. */
 class KeptDatabaseTest {
-    /** So many at least; a second after the last one it is noticed that one is due. */
-    private static final int RECORD_EVERY = 100; // a start and an end write some entries of their own
+    /**
+     * The minimum number of entries between snapshot records. A due record is noticed a second after the previous one.
+     */
+    private static final int RECORD_EVERY = 100; // startup and shutdown write a few entries too
 
     @TempDir
     Path temp;
@@ -40,13 +42,13 @@ class KeptDatabaseTest {
         }
     }
 
-    /** Writes keys, and ends with a record of how far the database is, if one is due. Returns the hash of all. */
+    /** Opens the store, writes keys, and saves a snapshot record if one is due. Returns the history hash. */
     private HashResult open(int from, int to) throws Exception {
         try (Datastore store = Datastore.open(config)) {
             for (int key = from; key < to; key++) {
                 put(store, "key-" + key, "value");
             }
-            get(store.checkLinearizable()); // what is in the log shows then
+            get(store.checkLinearizable()); // waits until the log is applied
             get(store.compactLog());
             return get(store.hash(0));
         }
@@ -59,7 +61,7 @@ class KeptDatabaseTest {
     }
 
     @Test
-    void theLogHasWhatTheCopyLacksAlsoOverTheNextRecord() throws Exception {
+    void logReplayCompletesOlderCopyAcrossNextSnapshotRecord() throws Exception {
         HashResult last = open(120, 230);
         assertThat(putBack()).isTrue();
         assertThat(putBack()).as("again, as after an interruption").isTrue();
@@ -73,7 +75,7 @@ class KeptDatabaseTest {
     }
 
     @Test
-    void whereTheDatabaseHasAppliedMoreThanTheLogHoldsNothingIsChanged() throws Exception {
+    void refusesPutBackIfDatabaseIsAheadOfLog() throws Exception {
         Path raft = config.directory().resolve("raft");
         Path before = temp.resolve("before");
         copy(raft, before);
@@ -84,9 +86,9 @@ class KeptDatabaseTest {
         assertThat(putBack()).isFalse();
     }
 
-    /** The database of a node that is killed lacks up to a second. */
+    /** A killed node's database can lack up to one second of writes. */
     @Test
-    void whoReadsTheDatabaseHearsOfWhatOnlyTheLogHas() throws Exception {
+    void countsEntriesThatExistOnlyInLog() throws Exception {
         assertThat(onlyInLog()).isZero();
         open(120, 130);
         assertThat(onlyInLog()).isZero();
@@ -96,7 +98,7 @@ class KeptDatabaseTest {
                 config.directory().resolve("db/quorlite.db"),
                 StandardCopyOption.REPLACE_EXISTING);
 
-        assertThat(onlyInLog()).isBetween(10L, 20L); // some of its own
+        assertThat(onlyInLog()).isBetween(10L, 20L); // includes some system entries
     }
 
     private long onlyInLog() throws Exception {
@@ -106,7 +108,7 @@ class KeptDatabaseTest {
     }
 
     @Test
-    void whereTheLogBeginsBehindItNothingIsChanged() throws Exception {
+    void refusesPutBackIfLogIsCompactedBeyondCopy() throws Exception {
         open(120, 240);
         HashResult last = open(240, 360);
 

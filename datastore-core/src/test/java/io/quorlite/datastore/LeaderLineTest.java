@@ -25,7 +25,7 @@ class LeaderLineTest {
     Path temp;
 
     @Test
-    void aClosedMemberSendsNothingSoThatTheOutcomeIsKnown() throws Exception {
+    void commitOnClosedMemberFailsWithKnownOutcome() throws Exception {
         MemoryReplication replication = MemoryReplication.single();
         Datastore store =
                 Datastore.open(DatastoreConfig.builder(temp).build(), (config, identity, directory) -> replication);

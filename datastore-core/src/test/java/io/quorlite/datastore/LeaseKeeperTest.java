@@ -16,14 +16,14 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class LeaseKeeperTest {
-    private static final long TERM = 1; // what ScriptedReplication leads in
+    private static final long TERM = 1; // the term in which ScriptedReplication leads
     private static final long EXTEND_MILLIS = 500;
 
     private final ScriptedReplication replication = new ScriptedReplication();
     private final LeaseTable table = new LeaseTable();
     private final AppliedIndex applied = new AppliedIndex(0, 1);
     private long nowMillis;
-    private int clockReadsUntilRenewal; // 0 for none under way
+    private int clockReadsUntilRenewal; // 0 if no renewal is pending
     private final Proposer proposer = new Proposer(replication, 77, Long.MAX_VALUE / 2, this::nowNanos);
     private final LeaseKeeper keeper = new LeaseKeeper(
             replication,
@@ -34,7 +34,7 @@ class LeaseKeeperTest {
             this::nowNanos);
 
     @Test
-    void anExpiredLeaseIsProposedForRevocationInTheTermThatFoundItExpired() {
+    void proposesRevocationOfExpiredLeaseBoundToCurrentTerm() {
         table.grant(new Lease(7, 10, 0));
         keeper.promote(TERM);
         nowMillis = 10_000 + EXTEND_MILLIS - 1;
@@ -48,7 +48,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void whoDoesNotLeadRevokesNothing() {
+    void followerNeitherRevokesNorRenews() {
         table.grant(new Lease(7, 10, 0));
         keeper.promote(TERM);
         keeper.demote();
@@ -61,7 +61,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void aTermThatIsNotTheLogsAnyMoreCountsForNothing() {
+    void revokesNothingIfRaftTermDiffers() {
         table.grant(new Lease(7, 10, 0));
         keeper.promote(TERM + 1);
         nowMillis = 1_000_000;
@@ -72,7 +72,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void aRenewalIsAnsweredOnlyOnceLeadershipIsProven() {
+    void renewalCompletesOnlyAfterLeadershipIsConfirmed() {
         table.grant(new Lease(7, 10, 0));
         keeper.promote(TERM);
 
@@ -84,7 +84,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void aRenewalMovesTheDeadline() {
+    void renewalExtendsDeadline() {
         table.grant(new Lease(7, 10, 0));
         keeper.promote(TERM);
         nowMillis = 9_000;
@@ -100,14 +100,14 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void anUnknownLeaseIsAnsweredWithZero() {
+    void renewalOfUnknownLeaseReturnsZero() {
         keeper.promote(TERM);
 
         assertThat(renewed(7)).isZero();
     }
 
     @Test
-    void anExpiredLeasesRenewalWaitsForItsRevocation() {
+    void renewalOfExpiredLeaseWaitsForRevocation() {
         table.grant(new Lease(7, 10, 0));
         keeper.promote(TERM);
         nowMillis = 20_000;
@@ -118,12 +118,12 @@ class LeaseKeeperTest {
         table.remove(7);
         keeper.revoked(7);
 
-        assertThat(LeaderQuestion.isAnswered(answer.join())).isFalse(); // it is asked again
+        assertThat(LeaderQuestion.isAnswered(answer.join())).isFalse(); // the requester retries
         assertThat(renewed(7)).isZero();
     }
 
     @Test
-    void aRecordedRemainingTimeIsForgottenBeforeARenewal() {
+    void resetsCheckpointBeforeRenewal() {
         table.grant(new Lease(7, 1_000, 300));
         keeper.promote(TERM);
         CompletableFuture<byte[]> answer = renew(7);
@@ -144,7 +144,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void longLeasesAreRecordedWithTheirRemainingTime() {
+    void checkpointsRemainingTtlOfLongLeases() {
         table.grant(new Lease(7, 1_000, 0));
         keeper.promote(TERM);
         nowMillis = TimeUnit.MINUTES.toMillis(5) + EXTEND_MILLIS;
@@ -157,12 +157,12 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void whatTakesARecordedTimeBackNeverComesIntoTheLogBeforeIt() {
+    void checkpointResetNeverPrecedesCheckpointInLog() {
         table.grant(new Lease(7, 1_000, 0));
         keeper.promote(TERM);
         nowMillis = TimeUnit.MINUTES.toMillis(5) + EXTEND_MILLIS;
         CompletableFuture<byte[]> answer = renew(7);
-        // The proposer reads the clock just before it takes the record up: the renewal comes in between.
+        // The proposer reads the clock just before it queues the checkpoint; run the renewal at that moment.
         clockReadsUntilRenewal = 3;
 
         keeper.tick();
@@ -171,7 +171,7 @@ class LeaseKeeperTest {
         assertThat(proposed())
                 .containsExactly(new Command.InTerm(
                         TERM, new Command.LeaseCheckpoint(List.of(new Command.LeaseCheckpoint.Remaining(7, 700)))));
-        assertThat(LeaderQuestion.isAnswered(answer.join())).isFalse(); // it is asked again
+        assertThat(LeaderQuestion.isAnswered(answer.join())).isFalse(); // the requester retries
         var unused = renew(7);
         replication.takeBarrier().complete(0L);
         assertThat(proposed())
@@ -180,7 +180,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void timeToLiveTellsKeysAndWhatIsLeft() {
+    void timeToLiveReturnsKeysAndRemainingTtl() {
         table.grant(new Lease(7, 10, 0));
         table.attach(7, Bytes.utf8("a"));
         keeper.promote(TERM);
@@ -194,7 +194,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void questionsKeepTheirForm() {
+    void leaseRequestRoundTripsAndRejectsUnknownVersion() {
         LeaderQuestion question = new LeaderQuestion(LeaderQuestion.Kind.TIME_TO_LIVE, -5);
 
         assertThat(LeaderQuestion.decode(question.encode())).isEqualTo(question);

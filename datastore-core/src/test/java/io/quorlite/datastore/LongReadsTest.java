@@ -28,8 +28,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What takes long, here until the test lets it go on, keeps no short read
- * waiting: not for a thread, not for a connection.
+ * Tests that long reads, which block until the test ends, take neither threads nor connections away from short reads.
  */
 @Timeout(60)
 @RealTime
@@ -74,7 +73,7 @@ class LongReadsTest {
         return Bytes.utf8(String.format("key-%05d", i));
     }
 
-    /** Its hashes begin at once and end when the test does. */
+    /** A store factory whose hash computations block until the test ends. */
     private final class SlowHashes implements Store.Factory {
         @Override
         public Store open(Path file, int readConnections, Consumer<Throwable> fatal) throws IOException {
@@ -98,7 +97,7 @@ class LongReadsTest {
         }
     }
 
-    /** Counts rows, and stops at the first until the test is over. */
+    /** A sink that counts rows and blocks on the first one until the test ends. */
     private final class SlowSink implements RangeSink<Integer> {
         private final CountDownLatch begun;
         private int rows;
@@ -142,7 +141,7 @@ class LongReadsTest {
     }
 
     @Test
-    void hashesKeepNoShortReadWaiting() throws Exception {
+    void hashesDoNotBlockShortReads() throws Exception {
         for (int i = 0; i < 2 * READ_THREADS; i++) {
             longOnes.add(store.hash(0));
         }
@@ -153,7 +152,7 @@ class LongReadsTest {
     }
 
     @Test
-    void listsOfManyKeysAndWatchesThatCatchUpKeepNoShortReadWaiting() throws Exception {
+    void largeRangesAndWatchCatchUpDoNotBlockShortReads() throws Exception {
         CountDownLatch begun = new CountDownLatch(READ_THREADS);
         for (int i = 0; i < 2 * READ_THREADS; i++) {
             longOnes.add(store.range(Op.Range.of(KeyRange.all()), ReadLevel.SERIALIZABLE, () -> new SlowSink(begun)));
@@ -185,7 +184,7 @@ class LongReadsTest {
     }
 
     @Test
-    void tooManyHashesAreRefused() {
+    void rejectsHashesBeyondQueueLimit() {
         List<CompletableFuture<HashResult>> hashes = new ArrayList<>();
         for (int i = 0; i < NodeThreads.WAITING_HASHES_MAX + 2; i++) {
             hashes.add(store.hash(0));

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** What is told of an order whose leader changes or is silent in the middle of it. */
+/** Tests the outcome of a membership change request if the leader changes or stops responding during it. */
 class MemberOrdersTest {
     private final ScriptedReplication replication = new ScriptedReplication();
     private final Attempts attempts = new Attempts(Long.MAX_VALUE / 2, () -> 0);
@@ -46,7 +46,7 @@ class MemberOrdersTest {
     }
 
     @Test
-    void whatAnOrderOfWhichNothingWasHeardLeftBehindIsNoRefusal() {
+    void retryAfterLostResponseReportsAlreadyAppliedChangeAsDone() {
         CompletableFuture<MemberOutcome> promotion = sent(orders.promote(2));
         fail(ReplicationException.Kind.TIMEOUT);
         answer(MemberOrder.answer(MemberOutcome.NOT_A_LEARNER));
@@ -59,7 +59,7 @@ class MemberOrdersTest {
     }
 
     @Test
-    void whatWasSoBeforeIsARefusal() {
+    void reportsNotALearnerIfEarlierAttemptWasNeverSent() {
         CompletableFuture<MemberOutcome> promotion = sent(orders.promote(2));
         fail(ReplicationException.Kind.NO_LEADER);
         answer(MemberOrder.answer(MemberOutcome.NOT_A_LEARNER));
@@ -68,7 +68,7 @@ class MemberOrdersTest {
     }
 
     @Test
-    void aRemovalThatTheNextLeaderDoesNotUnderstandHasAnUnknownOutcome() {
+    void removalHasUnknownOutcomeIfNewLeaderFailsRequest() {
         CompletableFuture<MemberOutcome> removal = sent(orders.remove(2));
         answer(MemberOrder.underWay());
         answer(MemberOrder.notLeading());

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Clients on all members read, think and write, and one after the other their leader goes. */
+/** Tests clients on all members that run read-then-write transactions while the leader is stopped. */
 @Full
 @Timeout(180)
 @RealTime
@@ -45,7 +45,7 @@ class MemberSessionTest {
     private volatile boolean over;
 
     @Test
-    void whatTheyAreToldIsTrue() throws Exception {
+    void reportedTransactionOutcomesMatchDataAfterLeaderStops() throws Exception {
         try (TestCluster cluster = new TestCluster(temp, settings -> {}).startAll()) {
             Datastore first = cluster.member(cluster.follower());
             get(first.databases().create("app"));

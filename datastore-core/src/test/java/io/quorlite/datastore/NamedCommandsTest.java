@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** What enters the log of callers with a name where users are not enabled. */
+/** Tests what is proposed for named callers while authentication is disabled. */
 class NamedCommandsTest {
     private static final Command COMMAND = new Command.LeaseRevoke(7);
     private static final Caller ALICE = new Caller.User("alice", 1);
@@ -34,13 +34,13 @@ class NamedCommandsTest {
     }
 
     @Test
-    void membersOfTheFirstVersionGetNoNames() {
+    void omitsCallerIdentityAtClusterVersion01() {
         assertThat(proposedAt(Release.FIRST)).containsExactly(COMMAND);
         assertThat(proposedAt(Release.THIS)).containsExactly(new Command.By(ALICE, COMMAND));
     }
 
     @Test
-    void membersOfTheFirstVersionGetNoLogins() {
+    void proposesNoLoginAtClusterVersion01() {
         Logins logins = new Logins(
                 () -> AuthState.NONE,
                 records,

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Databases as programs open them: by a store's {@code DataSource}, and by URL. */
+/** Tests opening databases as applications do: through a store's {@code DataSource} and by URL. */
 @Timeout(60)
 class NamedDatabaseTest {
     @TempDir
@@ -45,7 +45,7 @@ class NamedDatabaseTest {
     }
 
     @Test
-    void theFirstConnectionMakesThemAndEachNodeHasItsOwn() throws Exception {
+    void firstConnectionCreatesDatabaseOnNamedNodeOnly() throws Exception {
         try (Datastore one = open("one");
                 Datastore two = open("two")) {
             assertThat(state(() -> connect("one/app?create=false").close())).isEqualTo("3D000");
@@ -71,9 +71,9 @@ class NamedDatabaseTest {
         assertThat(state(() -> connect("one/app").close())).isEqualTo("08001");
     }
 
-    /** A file, and what a program inserts at once. */
+    /** The transaction holds a 5 MiB BLOB and a bulk insert. */
     @Test
-    void transactionsMayBeLarge() throws Exception {
+    void acceptsLargeTransactionsUpToLimit() throws Exception {
         try (Datastore store = open("one");
                 Connection connection = store.databases().dataSource("app").getConnection();
                 Statement statement = connection.createStatement()) {
@@ -100,7 +100,7 @@ class NamedDatabaseTest {
     }
 
     @Test
-    void nodesOfOneNameAreToldApartByTheirStores() throws Exception {
+    void rejectsUrlWhileTwoNodesShareItsName() throws Exception {
         try (Datastore one = open("one");
                 Datastore other = Datastore.open(DatastoreConfig.builder(temp.resolve("other"))
                         .name("one")
@@ -116,7 +116,7 @@ class NamedDatabaseTest {
     }
 
     @Test
-    void aConnectionToAClosedStoreSaysWhatBecameOfItsTransaction() throws Exception {
+    void commitOnClosedStoreFailsAndRollsBack() throws Exception {
         Datastore store = open("one");
         Connection connection = store.databases().dataSource("app").getConnection();
         Statement statement = connection.createStatement();

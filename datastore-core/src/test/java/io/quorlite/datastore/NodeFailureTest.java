@@ -35,7 +35,7 @@ import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a member does after which it must not go on. */
+/** Tests how a member handles fatal errors, corruption and redelivered entries. */
 @RealTime
 @SafetyVerdict
 class NodeFailureTest {
@@ -43,7 +43,7 @@ class NodeFailureTest {
     Path temp;
 
     @Test
-    void afterAFatalErrorNothingIsServedAndNothingWritten() throws Exception {
+    void stopsServingAndWritingAfterFatalError() throws Exception {
         ScriptedReplication log = new ScriptedReplication();
         try (Datastore store = open(log)) {
             CompletableFuture<OpResult.Put> sent = store.put(put("a"));
@@ -70,7 +70,7 @@ class NodeFailureTest {
     }
 
     @Test
-    void anEntryThatCannotBeReadStopsTheMember() throws Exception {
+    void applyThrowsOnUndecodableEntry() throws Exception {
         ScriptedReplication log = new ScriptedReplication();
         try (Datastore store = open(log)) {
             assertThatThrownBy(() -> replica(log).apply(List.of(new CommittedEntry(1, 1, new byte[] {99, 1, 2}))))
@@ -80,7 +80,7 @@ class NodeFailureTest {
     }
 
     @Test
-    void entriesThatComeAgainAreSkipped() throws Exception {
+    void skipsRedeliveredEntries() throws Exception {
         ScriptedReplication log = new ScriptedReplication();
         try (Datastore store = open(log)) {
             CommittedEntry first = entry(1);
@@ -96,7 +96,7 @@ class NodeFailureTest {
     }
 
     @Test
-    void whatIsBoundToAnotherTermDoesNothing() throws Exception {
+    void commandBoundToAnotherTermIsNoOp() throws Exception {
         ScriptedReplication log = new ScriptedReplication();
         try (Datastore store = open(log)) {
             Command put = new Command.Write(Txn.of(put("a")));
@@ -112,7 +112,7 @@ class NodeFailureTest {
     }
 
     @Test
-    void anInstalledCopyTakesThePlaceOfTheStore() throws Exception {
+    void installedSnapshotReplacesStore() throws Exception {
         Path copy = temp.resolve("copy.db");
         HashResult hash;
         try (Datastore source = openOnMemory(temp.resolve("source"))) {
@@ -129,7 +129,7 @@ class NodeFailureTest {
 
             replica(log).install(copy);
 
-            // It may be in the copy, and no later entry would say so.
+            // The write may be in the snapshot, and no later entry would reveal that.
             assertThat(Failures.kindOf(sent)).isEqualTo(Kind.OUTCOME_UNKNOWN);
             assertThat(TestCluster.get(store.hash(0))).isEqualTo(hash);
             assertThat(store.node().state().leases().exists(7)).isTrue();
@@ -138,7 +138,7 @@ class NodeFailureTest {
     }
 
     @Test
-    void anOnlyMemberNeverServesADamagedValueAndGoesOnWithAllElse() throws Exception {
+    void singleNodeRejectsCorruptRowAndServesOthers() throws Exception {
         Path dir = temp.resolve("d");
         String value = "value-to-be-damaged".repeat(20);
         try (Datastore store = openOnMemory(dir)) {
@@ -160,9 +160,9 @@ class NodeFailureTest {
         }
     }
 
-    /** Else only who receives the copy would know, and ask again for ever. */
+    /** Otherwise only the receiver would detect the corruption, and it would request the snapshot forever. */
     @Test
-    void damageInACopyForAMemberIsFoundAtItsSource() throws Exception {
+    void senderDetectsCorruptionInSnapshot() throws Exception {
         Path dir = temp.resolve("source");
         String value = "value-to-be-copied".repeat(20);
         try (Datastore store = openOnMemory(dir)) {
@@ -212,7 +212,10 @@ class NodeFailureTest {
         }
     }
 
-    /** Named peers, so that every store of a test is a member of the same cluster and can take the other's copy. */
+    /**
+     * Returns a configuration with fixed peers, so that all stores of a test share a cluster id and can install each
+     * other's snapshots.
+     */
     private static DatastoreConfig configIn(Path directory) {
         return DatastoreConfig.builder(directory)
                 .peers(List.of(new Member(0, "default", new PeerAddress("127.0.0.1", 2380), false)))

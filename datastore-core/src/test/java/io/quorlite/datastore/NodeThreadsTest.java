@@ -10,9 +10,9 @@ import org.junit.jupiter.api.Test;
 
 @RealTime
 class NodeThreadsTest {
-    /** It may be writing a file, which an interrupt would close. */
+    /** The task may be writing a file, which an interrupt would close. */
     @Test
-    void aTaskOfTheTimerIsNotInterruptedByTheClose() throws Exception {
+    void closeDoesNotInterruptTimerTask() throws Exception {
         NodeThreads threads = NodeThreads.start("n1", 1);
         CountDownLatch begun = new CountDownLatch(1);
         CountDownLatch closed = new CountDownLatch(1);

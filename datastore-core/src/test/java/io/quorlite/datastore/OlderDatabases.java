@@ -15,8 +15,8 @@ import java.util.Random;
 import java.util.function.Consumer;
 
 /**
- * Databases of SQLite that lose with the power what was not persisted: the log is then
- * replayed over an older one. Not thread-safe.
+ * Creates SQLite stores that lose unpersisted changes in a simulated power loss, so that the log is replayed onto an
+ * older database. Not thread-safe.
  */
 final class OlderDatabases implements Store.Factory {
     @Override
@@ -52,13 +52,13 @@ final class OlderDatabases implements Store.Factory {
         return SqliteStore.FACTORY.records(copy);
     }
 
-    /** What {@code store} holds is on the disk from now on. */
+    /** Saves the store's current contents as its durable state. */
     private static void keep(Store store, Path file) throws IOException {
         Files.deleteIfExists(persisted(file));
         store.copyTo(persisted(file));
     }
 
-    /** The process that had {@code file} has lost its power; by chance nothing is missing. */
+    /** Simulates a power loss: reverts {@code file} to its durable state, except in a random quarter of the calls. */
     void losePower(Path file, Random random) throws IOException {
         if (random.nextInt(4) != 0 && Files.exists(persisted(file))) {
             Files.deleteIfExists(file.resolveSibling(file.getFileName() + "-wal"));

@@ -10,8 +10,8 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * The files of a member's SQL databases, each of which loses with the power what was not persisted, or nothing, as chance will have
- * it. Not thread-safe.
+ * Simulates power loss for a member's SQL database files. Each database randomly loses either its unpersisted changes
+ * or nothing. Not thread-safe.
  */
 final class OlderSqlFiles {
     private final Path files;
@@ -22,7 +22,7 @@ final class OlderSqlFiles {
         this.persisted = member.resolve("persisted-sql");
     }
 
-    /** What is there is on the disk from now on. */
+    /** Saves the current files as the durable state. */
     void keep() {
         if (!Files.isDirectory(files)) {
             return;
@@ -53,13 +53,13 @@ final class OlderSqlFiles {
                     revert(database);
                 }
             }
-            keep(); // whatever it is, it was read from the disk
+            keep(); // whatever survived is durable now
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    /** One that was made since is gone. */
+    /** Reverts a database to its durable state. A database that was created since then is deleted. */
     private void revert(String database) throws IOException {
         for (Path file : list(files)) {
             if (nameOf(file).equals(database)) {

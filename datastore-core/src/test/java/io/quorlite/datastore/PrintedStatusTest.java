@@ -14,10 +14,10 @@ import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What a program prints of a store says something to whoever reads it. */
+/** Tests that the {@code toString} of status objects is readable. */
 class PrintedStatusTest {
     @Test
-    void aStatusIsASentence() {
+    void statusPrintsAsOneLineSummary() {
         ReplicationStatus leader = new ReplicationStatus(0xa1, Role.LEADER, 2, 0xa1, 6, 7);
         ReplicationStatus follower = new ReplicationStatus(0xb2, Role.FOLLOWER, 2, 0xa1, 6, 6);
         ReplicationStatus alone = new ReplicationStatus(0xb2, Role.CANDIDATE, 3, 0, 6, 6);
@@ -34,14 +34,14 @@ class PrintedStatusTest {
     }
 
     @Test
-    void aLeaseSaysWhatIsLeftOfIt() {
+    void leaseStatusPrintsRemainingTtl() {
         assertThat(new LeaseStatus(7, 60, 42, List.of(Bytes.utf8("workers/one"))))
                 .hasToString("lease 7: 42 of 60 s left, keys [workers/one]");
         assertThat(new LeaseStatus(7, 0, -1, List.of())).hasToString("lease 7 does not exist");
     }
 
     @Test
-    void aWatchSaysWhatHappenedHoweverMuchThatIs() {
+    void watchMessagePrintsBoundedExcerptOfEvents() {
         KeyValue kv = new KeyValue(Bytes.utf8("greeting"), Bytes.utf8("hello"), 3, 3, 1, 0);
         WatchEvent event = new WatchEvent(new KeyEvent(kv, 0, null));
 

@@ -24,7 +24,7 @@ class ProposedRoundsTest {
     private final AtomicInteger lost = new AtomicInteger();
 
     @Test
-    void whatNeverCameIntoTheLogIsLost() {
+    void reportsRejectedCommitGroupAsLost() {
         rounds.propose(ROUND, 6, lost::incrementAndGet);
         refuse(replication.take());
         assertThat(lost).as("undone by the log's own thread").hasValue(0);
@@ -33,9 +33,9 @@ class ProposedRoundsTest {
         assertThat(replication.sent).isEmpty();
     }
 
-    /** Nobody would write until another leads, if the log neither had it nor said so. */
+    /** Without a retry the outcome could stay unknown, which would block writes until the next leader change. */
     @Test
-    void whatMayBeInTheLogIsProposedAgain() {
+    void reproposesCommitGroupWithUnknownOutcome() {
         rounds.propose(ROUND, 6, lost::incrementAndGet);
         ScriptedReplication.Sent sent = replication.take();
         for (int i = 1; i <= 3; i++) {
@@ -51,9 +51,9 @@ class ProposedRoundsTest {
         assertThat(replication.sent).isEmpty();
     }
 
-    /** The first one may never have come into the log, and only another copy tells. */
+    /** The original may never have entered the log, and only a duplicate can settle that. */
     @Test
-    void aCopyForWhichThereIsNoRoomComesLater() {
+    void retriesDuplicateLaterAfterOverload() {
         rounds.propose(ROUND, 6, lost::incrementAndGet);
         replication.take();
         now = 1_000;
@@ -68,7 +68,7 @@ class ProposedRoundsTest {
     }
 
     @Test
-    void whereTheStoreStopsNothingIsProposedAgain() {
+    void doesNotReproposeAfterStoreStops() {
         rounds.propose(ROUND, 6, lost::incrementAndGet);
         replication.take();
         proposer.stop(new DatastoreException(DatastoreException.Kind.STOPPED, "closed"));

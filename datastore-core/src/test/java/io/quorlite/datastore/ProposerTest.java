@@ -29,7 +29,7 @@ class ProposerTest {
     private final Proposer proposer = new Proposer(replication, ORIGIN, 1_000, () -> now);
 
     @Test
-    void anIdleProposerSendsAtOnceAndABusyOneGathers() {
+    void sendsImmediatelyWhenIdleAndBatchesWhenBusy() {
         for (int i = 0; i < Proposer.IN_FLIGHT_MAX + 10; i++) {
             propose(i);
         }
@@ -42,7 +42,7 @@ class ProposerTest {
     }
 
     @Test
-    void anEntryHasNoMoreOperationsThanItsLimit() {
+    void limitsOperationsPerEntry() {
         for (int i = 0; i < Proposer.IN_FLIGHT_MAX + 600; i++) {
             propose(i);
         }
@@ -56,7 +56,7 @@ class ProposerTest {
     }
 
     @Test
-    void completesWithWhatApplyingGave() {
+    void completesWithAppliedOutcome() {
         CompletableFuture<Outcome> first = propose(1);
         CompletableFuture<Outcome> second = propose(2);
         ScriptedReplication.Sent sent = replication.take();
@@ -68,7 +68,7 @@ class ProposerTest {
     }
 
     @Test
-    void takesNoOtherOriginsCommandForItsOwn() {
+    void ignoresCommandOfAnotherOrigin() {
         CompletableFuture<Outcome> mine = propose(1);
         Proposal other = new Proposal(new RequestId(ORIGIN + 1, 1), put(1));
 
@@ -78,7 +78,7 @@ class ProposerTest {
     }
 
     @Test
-    void anEntryOfALaterTermProvesThatAnEarlierOneIsLost() {
+    void entryOfLaterTermFailsCommandsOfEarlierTerm() {
         CompletableFuture<Outcome> lost = propose(1);
         replication.take().listener().sent(3);
         CompletableFuture<Outcome> alive = propose(2);
@@ -91,7 +91,7 @@ class ProposerTest {
     }
 
     @Test
-    void newsOfATermThatIsAlreadyOverProvesItToo() {
+    void failsCommandReportedAsSentInPastTerm() {
         CompletableFuture<Outcome> lost = propose(1);
         proposer.applied(4, List.of(), List.of());
 
@@ -101,7 +101,7 @@ class ProposerTest {
     }
 
     @Test
-    void anUnknownOutcomeIsReportedAsSuchAtTheDeadlineOnly() {
+    void reportsUnknownOutcomeOnlyAtDeadline() {
         CompletableFuture<Outcome> result = propose(1);
         replication.take().listener().unknown(reason(ReplicationException.Kind.LEADER_CHANGED));
         assertThat(result).isNotDone();
@@ -113,7 +113,7 @@ class ProposerTest {
     }
 
     @Test
-    void anUnknownOutcomeThatIsSeenAppliedIsASuccess() {
+    void commandWithUnknownOutcomeSucceedsWhenApplied() {
         CompletableFuture<Outcome> result = propose(1);
         ScriptedReplication.Sent sent = replication.take();
         sent.listener().unknown(reason(ReplicationException.Kind.LEADER_CHANGED));
@@ -124,7 +124,7 @@ class ProposerTest {
     }
 
     @Test
-    void whatNeverEnteredALogIsSentAgainOnceALeaderIsKnown() {
+    void resendsRejectedCommandsOnceLeaderIsKnown() {
         CompletableFuture<Outcome> first = propose(1);
         replication.take().listener().refused(reason(ReplicationException.Kind.NO_LEADER));
         propose(2);
@@ -139,7 +139,7 @@ class ProposerTest {
     }
 
     @Test
-    void withoutALeaderItIsRefusedAtTheDeadlineAndNeverSent() {
+    void failsWithNoLeaderAtDeadlineAndDoesNotResend() {
         CompletableFuture<Outcome> result = propose(1);
         replication.take().listener().refused(reason(ReplicationException.Kind.NOT_LEADER));
 
@@ -152,7 +152,7 @@ class ProposerTest {
     }
 
     @Test
-    void whatIsBoundToATermIsNotSentAgain() {
+    void doesNotResendTermBoundCommand() {
         CompletableFuture<Outcome> result = proposer.proposeInTerm(new Command.LeaseRevoke(9), 3);
 
         replication.take().listener().refused(reason(ReplicationException.Kind.NOT_LEADER));
@@ -163,7 +163,7 @@ class ProposerTest {
     }
 
     @Test
-    void commandsBeyondTheBoundsAreRefused() {
+    void rejectsCommandsBeyondCountAndSizeLimits() {
         for (int i = 0; i < Proposer.PENDING_MAX; i++) {
             propose(i);
         }
@@ -176,11 +176,11 @@ class ProposerTest {
                 .isEqualTo(Kind.REQUEST_TOO_LARGE);
     }
 
-    /** Half of the timeout of 1,000 is the bound; what the cluster wants for itself waits on. */
+    /** The limit is half of the 1,000 ns timeout. Internal commands are still queued. */
     @Test
-    void clientsAreRefusedWhereCommandsHaveWaitedTooLong() {
+    void rejectsClientCommandsWhenQueueDelayExceedsLimit() {
         for (int i = 0; i <= Proposer.IN_FLIGHT_MAX; i++) {
-            propose(i); // the last one waits
+            propose(i); // the last one is queued
         }
         now = 500;
         CompletableFuture<Outcome> behind = proposer.proposeForClient(put(1));
@@ -189,13 +189,13 @@ class ProposerTest {
         assertThat(Failures.kindOf(proposer.proposeForClient(put(2)))).isEqualTo(Kind.OVERLOADED);
         assertThat(propose(3)).isNotDone();
 
-        apply(replication.take(), 1); // those that waited leave
+        apply(replication.take(), 1); // sends the queued commands
         assertThat(proposer.proposeForClient(put(4))).isNotDone();
         assertThat(behind).isNotDone();
     }
 
     @Test
-    void clientsWaitForALeaderHoweverLongOthersHave() {
+    void queueDelayLimitDoesNotApplyWithoutLeader() {
         propose(1);
         replication.take().listener().refused(reason(ReplicationException.Kind.NO_LEADER));
         now = 999;
@@ -203,9 +203,12 @@ class ProposerTest {
         assertThat(proposer.proposeForClient(put(2))).isNotDone();
     }
 
-    /** Not by the thread that installs the copy: whoever is told may close the store. */
+    /**
+     * The failure is delivered by {@code expire}, not by the thread that installs the snapshot, because a callback may
+     * close the store.
+     */
     @Test
-    void whatMayBeInACopyIsUnknownWhateverComesAfterIt() {
+    void sentCommandHasUnknownOutcomeAfterSnapshotInstall() {
         CompletableFuture<Outcome> result = propose(1);
         replication.take().listener().sent(3);
 
@@ -218,7 +221,7 @@ class ProposerTest {
     }
 
     @Test
-    void stoppingTellsWhatWasSentFromWhatWasNot() {
+    void stopFailsSentCommandsAsUnknownAndQueuedOnesAsStopped() {
         List<CompletableFuture<Outcome>> sent = new ArrayList<>();
         for (int i = 0; i < Proposer.IN_FLIGHT_MAX; i++) {
             sent.add(propose(i));
@@ -233,10 +236,10 @@ class ProposerTest {
         assertThat(Failures.kindOf(propose(100))).isEqualTo(Kind.STOPPED);
     }
 
-    /** It may be gone a moment later, and nothing else has the member take commands again. */
+    /** Memory may be available again a moment later, and nothing else would restart sending. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void afterWantOfMemoryTheNextCommandLeaves(boolean alsoToSaySo) {
+    void sendsNextCommandAfterOutOfMemory(boolean alsoToSaySo) {
         ScriptedReplication poor = new ScriptedReplication() {
             private boolean failed;
 
@@ -262,7 +265,7 @@ class ProposerTest {
         assertThat(poor.sent).hasSize(1);
     }
 
-    /** No OutOfMemoryError: with that the tests end themselves. */
+    /** A stand-in for {@code OutOfMemoryError}, which would abort the test run. */
     private static final class WantOfMemory extends Error {
         private static final long serialVersionUID = 1;
 
@@ -285,7 +288,7 @@ class ProposerTest {
         return proposer.propose(put(number));
     }
 
-    /** Applies what was sent; returns the result given to its first command. */
+    /** Applies a sent entry and returns the outcome given to its first command. */
     private Outcome apply(ScriptedReplication.Sent sent, long term) {
         List<Proposal> proposals = sent.proposals();
         List<Outcome> results = new ArrayList<>();

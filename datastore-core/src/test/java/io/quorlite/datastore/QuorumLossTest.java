@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Two of three members are gone for good. */
+/** Tests recovery after two of three members are permanently lost. */
 @Timeout(240)
 @Full
 @RealTime
@@ -47,7 +47,7 @@ class QuorumLossTest {
     Path temp;
 
     @Test
-    void theSurvivorHasEveryAcknowledgedWriteInANewClusterThatTheOldMembersCannotEnter() throws Exception {
+    void survivorKeepsAcknowledgedWritesAndRejectsOldMembers() throws Exception {
         try (GrowingCluster cluster = stoppedThree()) {
             LogPosition before = QuorumLoss.inspect(cluster.directory("n3"));
             assertThat(before.committedIndex())
@@ -75,7 +75,7 @@ class QuorumLossTest {
             cluster.awaitEqual();
             await("three", () -> GrowingCluster.voters(cluster.member("n5")).equals(List.of("n3", "n4", "n5")));
 
-            // Nobody remembers the old members so well as to take them back.
+            // The old members must not reappear under a new leader.
             get(survivor.transferLeadership(4));
             await("the newcomer to lead", () -> GrowingCluster.id(cluster.leader()) == 4);
             put(cluster.leader(), "later", "1");
@@ -84,7 +84,7 @@ class QuorumLossTest {
     }
 
     @Test
-    void dataThatIsKnownToBeWrongIsToldAndServesWhereNothingElseIsLeft() throws Exception {
+    void reportsDivergedSurvivorButStillRecoversFromIt() throws Exception {
         try (GrowingCluster cluster = stoppedThree()) {
             Path directory = cluster.directory("n3");
             assertThat(QuorumLoss.isKnownWrong(directory)).isFalse();
@@ -103,7 +103,7 @@ class QuorumLossTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"new identity", "database", "log"})
-    void onceTheIdentityIsNewTheRestIsDoneByTheNextStart(String step) throws Exception {
+    void nextStartFinishesRecoveryOnceNewIdentityIsWritten(String step) throws Exception {
         try (GrowingCluster cluster = stoppedThree()) {
             CutShort.formNewGroup(cluster.directory("n3"), NEW_CLUSTER, step);
 
@@ -117,7 +117,7 @@ class QuorumLossTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"old identity kept", "new identity", "database", "log"})
-    void itIsRepeatedAfterACrashAtAnyStep(String step) throws Exception {
+    void recoveryCanBeRepeatedAfterCrashAtAnyStep(String step) throws Exception {
         try (GrowingCluster cluster = stoppedThree()) {
             CutShort.formNewGroup(cluster.directory("n3"), NEW_CLUSTER, step);
 
@@ -129,7 +129,7 @@ class QuorumLossTest {
     }
 
     @Test
-    void beforeTheIdentityIsNewTheOldClusterGoesOnAsItWas() throws Exception {
+    void crashBeforeNewIdentityLeavesOldClusterIntact() throws Exception {
         try (GrowingCluster cluster = stoppedThree()) {
             LogPosition before = QuorumLoss.inspect(cluster.directory("n3"));
 
@@ -146,7 +146,7 @@ class QuorumLossTest {
     }
 
     @Test
-    void whatOnlyTheDatabaseHasCountsToo() throws Exception {
+    void inspectCountsEntriesThatOnlyDatabaseHas() throws Exception {
         try (GrowingCluster cluster = stoppedThree()) {
             Path directory = cluster.directory("n3");
             LogPosition whole = QuorumLoss.inspect(directory);
@@ -168,7 +168,7 @@ class QuorumLossTest {
     }
 
     @Test
-    void inspectingTellsWhoReachesFurthestAndLeavesNoTrace() throws Exception {
+    void inspectFindsMostUpToDateLogWithoutModifyingFiles() throws Exception {
         try (GrowingCluster cluster = three()) {
             cluster.stop("n2");
             write(cluster, WRITES);
@@ -193,7 +193,7 @@ class QuorumLossTest {
     }
 
     @Test
-    void refusesARunningMemberAndAnEmptyDirectory() throws Exception {
+    void refusesRunningMemberAndEmptyDirectory() throws Exception {
         try (GrowingCluster cluster = new GrowingCluster(temp, settings -> {})) {
             cluster.start("n1");
             assertThatThrownBy(() -> QuorumLoss.inspect(cluster.directory("n1")))
@@ -238,7 +238,10 @@ class QuorumLossTest {
         return cluster;
     }
 
-    /** With all writes in all logs. The first two stop first, and take the outcome of what was under way with them. */
+    /**
+     * Returns three stopped members whose logs have all writes. n1 and n2 stop first, so n3 never learns the outcome of
+     * in-flight entries.
+     */
     private GrowingCluster stoppedThree() throws Exception {
         GrowingCluster cluster = three();
         write(cluster, WRITES);

@@ -30,7 +30,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What happens beside a member's rebuild, one step at a time. {@link RebuildTest} has whole clusters. */
+/** Tests events that coincide with a member's rebuild, step by step. {@link RebuildTest} tests whole clusters. */
 @RealTime
 @SafetyVerdict
 class RebuildStepsTest {
@@ -39,9 +39,9 @@ class RebuildStepsTest {
     @TempDir
     Path temp;
 
-    /** Whoever is told that a write did not happen writes again. */
+    /** Reporting the write as failed would make the client retry it, and possibly apply it twice. */
     @Test
-    void whatWasSentWhileTheCopyCameMayBeInIt() throws Exception {
+    void writeSentDuringRebuildHasUnknownOutcome() throws Exception {
         ScriptedFollower log = new ScriptedFollower(true);
         Path copy = temp.resolve("copy.db");
         try (Datastore store = open("d", log)) {
@@ -63,9 +63,9 @@ class RebuildStepsTest {
         }
     }
 
-    /** The engine has ended then: a member that goes on without it answers nobody, for ever. */
+    /** The Raft library has stopped by then, so a member that kept running would never respond again. */
     @Test
-    void aMemberThatWasSentADamagedDatabaseStops() throws Exception {
+    void memberStopsAfterReceivingCorruptSnapshot() throws Exception {
         ScriptedFollower log = new ScriptedFollower(true);
         Path copy = Files.write(temp.resolve("copy.db"), new byte[8192]);
         try (Datastore store = open("d", log)) {
@@ -80,7 +80,7 @@ class RebuildStepsTest {
     }
 
     @Test
-    void dataThatIsKnownToBeWrongIsGivenToNobody() throws Exception {
+    void divergedMemberRefusesToSendSnapshot() throws Exception {
         try (Datastore store = open("d", new ScriptedFollower(true))) {
             HashTrail trail = store.node().integrity().trail();
             assertThat(trail.silence(trail.life())).isTrue();
@@ -92,7 +92,7 @@ class RebuildStepsTest {
     }
 
     @Test
-    void whatWasFoundOutAboutAFormerDatabaseDoesNotEndTheNextOne() throws Exception {
+    void verdictOnReplacedDatabaseDoesNotAffectNewOne() throws Exception {
         try (Datastore store = open("d", new ScriptedFollower(true))) {
             Integrity integrity = store.node().integrity();
             assertThat(integrity.trail().silence(integrity.trail().life())).isTrue();
@@ -106,7 +106,7 @@ class RebuildStepsTest {
     }
 
     @Test
-    void anOnlyVoterWithALearnerGoesOnWithWhatIsWhole() throws Exception {
+    void onlyVoterWithLearnerKeepsServingAfterCorruptRead() throws Exception {
         try (Datastore store = open("d", new ScriptedFollower(false))) {
             store.node().integrity().readFailed(DAMAGE);
 
@@ -115,9 +115,9 @@ class RebuildStepsTest {
         }
     }
 
-    /** The log goes on behind the old index until it begins anew, and compares the terms. */
+    /** Until replication restarts, the log continues from the old applied index and compares its term. */
     @Test
-    void theTermIsThatOfTheIndexWhileAnotherDatabaseIsThere() throws Exception {
+    void appliedTermMatchesAppliedIndexUntilRebuildFinishes() throws Exception {
         Path copy = temp.resolve("copy.db");
         ScriptedReplication further = new ScriptedReplication();
         try (Datastore store = open("further", further)) {
@@ -139,14 +139,14 @@ class RebuildStepsTest {
     }
 
     @Test
-    void aStartThatWaitsForOtherDataFailsWhereTheMemberEnds() throws Exception {
+    void openWaitingForSnapshotFailsIfMemberStops() throws Exception {
         String key = "a-key-that-rots";
         ScriptedReplication before = new ScriptedReplication();
         try (Datastore store = open("d", before)) {
             var unused = store.put(put(key));
             replica(before).apply(List.of(new CommittedEntry(1, 1, before.take().entry())));
         }
-        Files.writeString(temp.resolve("d/VERSION"), "quorlite 2\n"); // the others are beyond 0.1, and have the same
+        Files.writeString(temp.resolve("d/VERSION"), "quorlite 2\n"); // format 2 means that peers can send a snapshot
         flip(temp.resolve("d/db/quorlite.db"), key);
         ScriptedFollower log = new ScriptedFollower(true);
         CompletableFuture<Datastore> opening = CompletableFuture.supplyAsync(() -> {

@@ -36,7 +36,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A member whose data is damaged or wrong under load finds it, says so, and has that of the others again, by itself. */
+/**
+ * Tests that a member with corrupt or diverged data detects it under load, raises an alarm and is rebuilt
+ * automatically.
+ */
 @Full
 @RealTime
 @SafetyVerdict
@@ -59,7 +62,10 @@ class RebuildTest {
         }
     }
 
-    /** Of the test before, and its alarms, which would be taken for this one's. */
+    /**
+     * Deletes the previous test's keys and waits for its alarms to clear, so that they are not mistaken for this
+     * test's.
+     */
     @BeforeEach
     void deleteKeys() throws Exception {
         awaitNoAlarms();
@@ -72,12 +78,12 @@ class RebuildTest {
     }
 
     @Test
-    void aFollowerWithAFlippedBitIsRebuilt() throws Exception {
+    void followerWithFlippedBitIsRebuilt() throws Exception {
         flipABitUnderLoad(cluster.follower());
     }
 
     @Test
-    void aLeaderWithAFlippedBitHandsOverAndIsRebuilt() throws Exception {
+    void leaderWithFlippedBitTransfersLeadershipAndIsRebuilt() throws Exception {
         flipABitUnderLoad(cluster.leader());
     }
 
@@ -86,13 +92,13 @@ class RebuildTest {
         String needle = victim + " has " + NEEDLE;
         put(store, "needle", needle);
         for (int i = 0; i < 10; i++) {
-            put(store, "behind", "x".repeat(3000)); // so that its page is not written again
+            put(store, "behind", "x".repeat(3000)); // so that the needle's page is not rewritten
         }
         RecordingSink sink = new RecordingSink();
         store.watch(sink);
         store.node().state().persist();
         Writers writers = new Writers(cluster, 4);
-        writers.awaitAcknowledged(50); // which also lets go of what readers had in memory
+        writers.awaitAcknowledged(50); // this also evicts the readers' cached data
         flip(temp.resolve("n" + victim + "/db/quorlite.db"), needle);
 
         awaitRebuilt(victim);
@@ -109,7 +115,7 @@ class RebuildTest {
     }
 
     @Test
-    void aMemberThatCannotOpenItsDatabaseIsRebuiltBeforeItServes() throws Exception {
+    void memberWithUnopenableDatabaseIsRebuiltBeforeServing() throws Exception {
         int victim = cluster.follower();
         Datastore other = cluster.member((victim + 1) % TestCluster.SIZE);
         put(other, "a-key-that-rots", "value");
@@ -126,12 +132,12 @@ class RebuildTest {
     }
 
     @Test
-    void aFollowerWhoseDataIsWrongIsRebuilt() throws Exception {
+    void divergedFollowerIsRebuilt() throws Exception {
         goWrongUnderLoad(cluster.follower());
     }
 
     @Test
-    void aLeaderWhoseDataIsWrongHandsOverAndIsRebuilt() throws Exception {
+    void divergedLeaderTransfersLeadershipAndIsRebuilt() throws Exception {
         goWrongUnderLoad(cluster.leader());
     }
 
@@ -141,7 +147,7 @@ class RebuildTest {
         Writers writers = new Writers(cluster, 4);
         writers.awaitAcknowledged(50);
         get(store.compact(store.revision(), true));
-        cluster.members().forEach(member -> member.node().integrity().replaced()); // as after a start
+        cluster.members().forEach(member -> member.node().integrity().replaced()); // as after a restart
         cluster.awaitCompared();
 
         store.node().state().write(RebuildTest::grantWhatNobodyElseHas);
@@ -159,7 +165,7 @@ class RebuildTest {
     }
 
     @Test
-    void aMemberThatIsKnownToBeWrongServesNobodyAfterARestartEither() throws Exception {
+    void memberMarkedAsDivergedIsRebuiltAfterRestart() throws Exception {
         int victim = cluster.follower();
         Path database = temp.resolve("n" + victim + "/db/quorlite.db");
         OutvotedMark mark = cluster.member(victim).node().state().outvoted();
@@ -174,9 +180,12 @@ class RebuildTest {
         cluster.awaitEqual();
     }
 
-    /** All were opened anew, and could not be compared before one is different: the two others prove nothing. */
+    /**
+     * All members were restarted and one diverged before any comparison, so the agreement of the other two proves
+     * nothing.
+     */
     @Test
-    void whereNobodyKnowsWhoIsWrongNothingIsChangedUntilAllHaveTheSame() throws Exception {
+    void undecidedDivergenceBlocksWritesUntilAllMembersAgree() throws Exception {
         int victim = cluster.follower();
         Path database = temp.resolve("n" + victim + "/db/quorlite.db");
         put(cluster.member(victim), "before", "1");
@@ -209,11 +218,11 @@ class RebuildTest {
     }
 
     @Test
-    void theAlarmEndsWhenTheMemberThatDiffersIsRemovedAndItCanJoinAnew() throws Exception {
+    void removingDivergedMemberClearsAlarmAndAllowsRejoin() throws Exception {
         try (GrowingCluster two = new GrowingCluster(temp.resolve("growing"), settings -> {})) {
             Datastore first = two.start("n1");
             Datastore second = two.addVoter("n2", 2);
-            await("the cluster's version", () -> second.version().isAtLeast(0, 2)); // without it nobody compares
+            await("the cluster's version", () -> second.version().isAtLeast(0, 2)); // hash checks need version 0.2
             put(first, "before", "1");
             two.stop("n2");
             change(two.directory("n2").resolve("db/quorlite.db"));
@@ -252,7 +261,7 @@ class RebuildTest {
         tick(cluster.members());
     }
 
-    /** As all members do every now and then. */
+    /** Runs the members' periodic scrub and hash check immediately. */
     private static void tick(List<Datastore> members) {
         for (Datastore member : members) {
             member.node().integrity().scrub().look();
@@ -260,7 +269,7 @@ class RebuildTest {
         }
     }
 
-    /** The others are told, and the alarm goes by itself. */
+    /** Waits until another member sees the victim's CORRUPT alarm, and then until the alarm clears. */
     private static void awaitRebuilt(int victim) throws Exception {
         long id = cluster.member(victim).status().replication().memberId();
         Alarm corrupt = new Alarm(id, Alarm.Type.CORRUPT);
@@ -292,7 +301,10 @@ class RebuildTest {
                         == 1);
     }
 
-    /** Wherever it is: a page that was split still has what went to the other one. */
+    /**
+     * Flips a bit in every occurrence of the string, because a page that was split still holds stale copies of moved
+     * rows.
+     */
     private static void flip(Path file, String inside) throws IOException {
         String content = new String(Files.readAllBytes(file), StandardCharsets.ISO_8859_1);
         assertThat(content).as("the value in the file").contains(inside);
@@ -321,7 +333,9 @@ class RebuildTest {
         }
     }
 
-    /** As a defect would leave it, or memory that rots: each row has its checksum, and the state is another. */
+    /**
+     * Makes the member diverge as a bug or a memory error would: all row checksums are valid, but the state differs.
+     */
     private static void grantWhatNobodyElseHas(Store store, KvStateMachine machine) {
         StorePosition position = store.position();
         store.begin();
@@ -330,7 +344,7 @@ class RebuildTest {
     }
 
     @Test
-    void twoMembersThatAreCorruptAtTheirStartAreRepairedByAHealthyOneThatIsFurther() throws Exception {
+    void upToDateMemberRepairsTwoMembersCorruptAtStartup() throws Exception {
         int healthy = cluster.leader();
         List<Integer> corrupt = List.of((healthy + 1) % TestCluster.SIZE, (healthy + 2) % TestCluster.SIZE);
         String key = "a key that is corrupted on two members";

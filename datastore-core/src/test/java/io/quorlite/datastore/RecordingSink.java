@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps what a stream of watches says. Thread-safe. */
+/** A watch sink that records all messages. Thread-safe. */
 final class RecordingSink implements WatchSink {
     private final List<WatchMessage> messages = new ArrayList<>();
     private @Nullable Throwable failure;
@@ -31,7 +31,7 @@ final class RecordingSink implements WatchSink {
         notifyAll();
     }
 
-    /** All messages, as soon as they satisfy {@code enough}. */
+    /** Waits until the messages satisfy {@code enough}, and returns them. */
     synchronized List<WatchMessage> await(Predicate<List<WatchMessage>> enough) throws InterruptedException {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
         while (!enough.test(messages)) {
@@ -44,7 +44,7 @@ final class RecordingSink implements WatchSink {
         return List.copyOf(messages);
     }
 
-    /** The first {@code count} events, in the order in which they came. */
+    /** Waits for at least {@code count} events, and returns all events in arrival order. */
     List<KeyEvent> awaitEvents(int count) throws InterruptedException {
         return events(await(all -> events(all).size() >= count));
     }

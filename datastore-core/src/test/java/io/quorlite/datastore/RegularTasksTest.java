@@ -11,7 +11,7 @@ class RegularTasksTest {
     private final RegularTasks tasks = new RegularTasks(Runnable::run);
 
     @Test
-    void eachIsDueAfterItsOwnTime() {
+    void runsEachTaskAtItsOwnPeriod() {
         List<String> done = new ArrayList<>();
         tasks.every(100, () -> done.add("often"));
         tasks.every(300, () -> done.add("seldom"));
@@ -24,7 +24,7 @@ class RegularTasksTest {
     }
 
     @Test
-    void aTimeBetweenTwoWakeUpsIsRefused() {
+    void rejectsPeriodThatIsNotMultipleOfTick() {
         assertThatThrownBy(() -> tasks.every(150, () -> {})).isInstanceOf(IllegalArgumentException.class);
     }
 }
