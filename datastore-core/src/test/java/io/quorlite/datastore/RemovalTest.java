@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members that leave for good, alive or dead, in touch or not. */
+/** Tests the permanent removal of running, stopped and unreachable members. */
 @Timeout(240)
 @Full
 @RealTime
@@ -32,7 +32,7 @@ class RemovalTest {
     Path temp;
 
     @Test
-    void aRemovedFollowerStopsServingAndItsDirectoryIsNotOpenedAgain() throws Exception {
+    void removedFollowerStopsAndCannotReopenItsDirectory() throws Exception {
         try (GrowingCluster cluster = three()) {
             Datastore gone = cluster.member("n3");
             CompletableFuture<Void> terminated = gone.terminated();
@@ -58,14 +58,14 @@ class RemovalTest {
     }
 
     @Test
-    void aMemberRemovedWhileItWasAwayLearnsItAndRaisesNoTerm() throws Exception {
+    void memberRemovedWhileDownStopsOnRestartWithoutRaisingTerm() throws Exception {
         try (GrowingCluster cluster = three()) {
             cluster.stop("n3");
             silent(cluster, 3);
             remove(cluster, 3);
             long term = cluster.leader().status().replication().term();
 
-            Datastore back = cluster.start("n3"); // its own log says that it is a voter
+            Datastore back = cluster.start("n3"); // its own log still lists it as a voter
 
             assertThatThrownBy(() -> get(back.terminated())).hasCauseInstanceOf(RemovedFromClusterException.class);
             TimeUnit.SECONDS.sleep(2); // a few election timeouts
@@ -75,7 +75,7 @@ class RemovalTest {
     }
 
     @Test
-    void learnersAndDeadMembersAreRemovedAndRemovingTwiceIsFine() throws Exception {
+    void removesLearnersAndDeadMembersIdempotently() throws Exception {
         try (GrowingCluster cluster = three()) {
             Datastore learner = cluster.addLearner("n4", 4);
             remove(cluster, 4);
@@ -97,7 +97,7 @@ class RemovalTest {
     }
 
     @Test
-    void theLeaderIsRemovedAfterItHandedOver() throws Exception {
+    void leaderIsRemovedOnlyAfterTransferringLeadership() throws Exception {
         try (GrowingCluster cluster = three()) {
             Datastore leader = cluster.leader();
             long id = GrowingCluster.id(leader);
@@ -114,7 +114,7 @@ class RemovalTest {
     }
 
     @Test
-    void aRemovalThatWouldLeaveNoMajorityIsRefusedAndChangesNothing() throws Exception {
+    void rejectsRemovalThatWouldLoseQuorum() throws Exception {
         try (GrowingCluster cluster = three()) {
             Datastore leader = cluster.leader();
             List<Long> others = othersThan(leader);
@@ -133,9 +133,9 @@ class RemovalTest {
         }
     }
 
-    /** It answered a moment ago, and the leader would count on it for the majority that decides. */
+    /** The stopped voter responded a moment ago, so a naive check would count it toward the quorum. */
     @Test
-    void aVoterThatWasJustStoppedCountsForNothing() throws Exception {
+    void justStoppedVoterDoesNotCountForQuorum() throws Exception {
         try (GrowingCluster cluster = three()) {
             Datastore leader = cluster.leader();
             List<Long> others = othersThan(leader);
@@ -150,7 +150,7 @@ class RemovalTest {
 
     @Test
     @SafetyVerdict
-    void fiveShrinkToOneUnderLoadAndKeepEverything() throws Exception {
+    void shrinksFromFiveMembersToOneWithoutDataLoss() throws Exception {
         try (GrowingCluster cluster = three()) {
             cluster.addVoter("n4", 4);
             cluster.addVoter("n5", 5);

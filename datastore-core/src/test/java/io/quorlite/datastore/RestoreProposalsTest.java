@@ -20,7 +20,7 @@ class RestoreProposalsTest {
     private long minutes;
     private final RestoreProposals steps = new RestoreProposals(this::answer, () -> TimeUnit.MINUTES.toNanos(minutes));
 
-    /** Each takes a minute; the last refusal stays. */
+    /** Responds with the next scripted error, repeating the last one. Each call advances the clock by a minute. */
     private CompletableFuture<Outcome> answer(RestoreStep step) {
         minutes++;
         Kind refusal = refusals.size() > 1 ? refusals.remove() : refusals.peek();
@@ -29,9 +29,12 @@ class RestoreProposalsTest {
                 : CompletableFuture.failedFuture(new DatastoreException(refusal, "no place"));
     }
 
-    /** While members load, the places for other writes fill up: what is tried again then finds none. */
+    /**
+     * While members load the backup, the proposal queue fills up, so a retry of the load step is rejected as
+     * overloaded.
+     */
     @Test
-    void aLoadThatMayHaveComeIsNeverSaidToHaveFailed() {
+    void loadReportsUnknownOutcomeEvenIfRetryIsRejected() {
         refusals.addAll(List.of(Kind.OUTCOME_UNKNOWN, Kind.OVERLOADED));
 
         assertThatThrownBy(() -> steps.load(LOAD))
@@ -43,7 +46,7 @@ class RestoreProposalsTest {
     }
 
     @Test
-    void aPieceThatFindsNoPlaceIsRefusedAsThat() {
+    void overloadedUploadStepFailsAsOverloaded() {
         refusals.add(Kind.OVERLOADED);
 
         assertThatThrownBy(() -> steps.take(new RestoreStep.Begin(7, 1)))
@@ -53,7 +56,7 @@ class RestoreProposalsTest {
     }
 
     @Test
-    void whatCameIsKnownAtOnce() {
+    void successfulLoadIsNotRetried() {
         assertThat(steps.load(LOAD)).isTrue();
         assertThat(minutes).isEqualTo(1);
     }

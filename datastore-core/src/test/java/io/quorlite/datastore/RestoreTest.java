@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A cluster is gone, and a backup of it is there. */
+/** Tests restoring a lost cluster's backup into a new cluster. */
 @Timeout(120)
 @RealTime
 @SafetyVerdict
@@ -54,7 +54,7 @@ class RestoreTest {
     }
 
     @Test
-    void aNewClusterHasKeysAndLeasesAndNothingThatCameLater() throws Exception {
+    void newClusterHasKeysAndLeasesAsOfBackup() throws Exception {
         Datastore old = cluster.start("old");
         put(old, "a", "1");
         put(old, "a", "2");
@@ -77,11 +77,11 @@ class RestoreTest {
         assertThat(get(restored.leaseTimeToLive(7, true)).keys()).containsExactly(Bytes.utf8("leased"));
         get(restored.revokeLease(7));
         assertThat(keys(restored)).extracting(kv -> kv.key().toString()).hasSize(2);
-        BackupFile.verify(file); // it can be used again
+        BackupFile.verify(file); // the backup is still usable
     }
 
     @Test
-    void aWatchFromBeforeIsToldThatItsRevisionIsCompacted() throws Exception {
+    void watchFromRevisionBeforeRestoreGetsCompactedMessage() throws Exception {
         Datastore old = cluster.start("old");
         put(old, "a", "1");
         old.backup(file);
@@ -109,7 +109,7 @@ class RestoreTest {
 
     @Test
     @Full
-    void othersJoinAndAreSentTheData() throws Exception {
+    void joiningMembersReceiveRestoredData() throws Exception {
         Datastore old = cluster.start("old");
         put(old, "a", "1");
         old.backup(file);
@@ -128,7 +128,7 @@ class RestoreTest {
     }
 
     @Test
-    void whatIsDamagedOrWouldReplaceDataMakesNoMember() throws Exception {
+    void rejectsCorruptBackupAndOccupiedDirectory() throws Exception {
         Datastore old = cluster.start("old");
         old.backup(file);
         cluster.stop("old");
@@ -147,9 +147,11 @@ class RestoreTest {
         cluster.start("old");
     }
 
-    /** What was watched in between must not look like what is still to come. */
+    /**
+     * A revision that a client saw in the first restored cluster must not look like a future revision of the second.
+     */
     @Test
-    void restoredAgainItsRevisionsAreFarFromThoseOfTheFirstTime() throws Exception {
+    void secondRestoreStartsAboveRevisionsOfFirst() throws Exception {
         Datastore old = cluster.start("old");
         put(old, "a", "1");
         long revision = old.backup(file).revision();
@@ -175,9 +177,9 @@ class RestoreTest {
                 .isEqualTo(Kind.COMPACTED);
     }
 
-    /** As many keep backups; the member's account may be another than that of who restores. */
+    /** Backups are often kept read-only, and the member may run under a different account than the restore. */
     @Test
-    void aBackupThatNobodyMayChangeMakesADatabaseThatItsOwnerMay() throws Exception {
+    void readOnlyBackupRestoresToOwnerWritableDatabase() throws Exception {
         Datastore old = cluster.start("old");
         old.backup(file);
         cluster.stop("old");

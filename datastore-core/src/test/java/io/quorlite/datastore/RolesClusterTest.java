@@ -24,7 +24,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Roles given and mended on the real engine. */
+/** Tests automatic role assignment and voter replacement with the real Raft library. */
 @Full
 @RealTime
 class RolesClusterTest {
@@ -54,7 +54,7 @@ class RolesClusterTest {
                 new MemberAttributes(zone, 0, Role.SPARE, null, true, false, false).encode());
     }
 
-    /** Names and roles as the cluster's records and configuration have them. */
+    /** Returns each member's role by name, according to the Raft configuration and the system records. */
     private static Map<String, Role> roles(Datastore store) {
         Map<String, Role> roles = new TreeMap<>();
         for (Member member : store.members()) {
@@ -64,7 +64,7 @@ class RolesClusterTest {
         return roles;
     }
 
-    /** By name, whoever has them. */
+    /** Waits until the sorted list of role names equals {@code expected}, regardless of which member has which role. */
     private static void awaitRoles(GrowingCluster cluster, String expected) throws Exception {
         String[] last = new String[1];
         try {
@@ -87,7 +87,7 @@ class RolesClusterTest {
     }
 
     @Test
-    void newcomersGetTheRolesThatAreFreeAndALostVoterIsReplaced() throws Exception {
+    void assignsVacantRolesToNewMembersAndReplacesLostVoter() throws Exception {
         try (GrowingCluster cluster = grown(temp, new RoleTargets(3, 1), "", "", "", "", "")) {
             awaitRoles(cluster, "[SPARE, STANDBY, VOTER, VOTER, VOTER]");
             String lost = voters(cluster.leader()).stream()
@@ -114,7 +114,7 @@ class RolesClusterTest {
     }
 
     @Test
-    void aLostLeaderIsReplacedAsAVoterToo() throws Exception {
+    void standbyReplacesLostLeaderAsVoter() throws Exception {
         try (GrowingCluster cluster = grown(temp, new RoleTargets(3, 1), "", "", "", "")) {
             awaitRoles(cluster, "[STANDBY, VOTER, VOTER, VOTER]");
             put(cluster.member("n1"), "a", "1");
@@ -145,7 +145,7 @@ class RolesClusterTest {
     }
 
     @Test
-    void membersThatStopOneAfterTheOtherLeaveTheirVotesBehind() throws Exception {
+    void rollingRestartHandsEachVoterRoleToStandby() throws Exception {
         try (GrowingCluster cluster = grown(temp, new RoleTargets(3, 1), "", "", "", "")) {
             awaitRoles(cluster, "[STANDBY, VOTER, VOTER, VOTER]");
             int written = 0;

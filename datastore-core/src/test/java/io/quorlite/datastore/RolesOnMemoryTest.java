@@ -25,9 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Whole members over a log in memory: what reaches the keeper of roles, and how a member leaves its parts to others.
- */
+/** Tests role management and the handover before shutdown, with complete members on an in-memory log. */
 class RolesOnMemoryTest {
     private static final Duration LONG = Duration.ofSeconds(30);
 
@@ -75,7 +73,7 @@ class RolesOnMemoryTest {
     }
 
     @Test
-    void theLeaderSeesMembersAndLabelsThem() throws Exception {
+    void leaderAssignsStandbyAndSeesNewRoleTargets() throws Exception {
         Datastore leader = open(1);
         for (long id = 2; id <= 4; id++) {
             open(id);
@@ -93,7 +91,7 @@ class RolesOnMemoryTest {
     }
 
     @Test
-    void aStoppingLeaderHandsOnLeadershipFirstAndThenItsVote() throws Exception {
+    void handOverTransfersLeadershipAndThenVoterRole() throws Exception {
         Datastore first = open(1);
         for (long id = 2; id <= 4; id++) {
             open(id);
@@ -104,7 +102,7 @@ class RolesOnMemoryTest {
 
         assertThat(first.status().replication().isLeader()).isFalse();
         assertThat(voters()).containsExactly(2L, 3L, 4L);
-        assertThat(put(first, "b", "2")).isEqualTo(3); // it serves all the time
+        assertThat(put(first, "b", "2")).isEqualTo(3); // the member keeps serving
         stop(1);
         Datastore again = open(1);
         await("the end of stopping", () -> !attributes(again, 1).stopping());
@@ -113,7 +111,7 @@ class RolesOnMemoryTest {
     }
 
     @Test
-    void withoutAnybodyToTakeTheVoteOnlyLeadershipIsHandedOver() throws Exception {
+    void handOverTransfersOnlyLeadershipIfNoReplacementExists() throws Exception {
         Datastore first = open(1);
         open(2);
         open(3);
@@ -130,11 +128,11 @@ class RolesOnMemoryTest {
         assertThat(attributes(first, 1).stopping()).isFalse();
         stop(2);
         stop(3);
-        get(first.handOver(LONG)); // nobody is left at all
+        get(first.handOver(LONG)); // no other voter is running
     }
 
     @Test
-    void handingOverEndsWhenItsTimeIsOver() throws Exception {
+    void handOverCompletesAtTimeout() throws Exception {
         Datastore first = open(1);
         for (long id = 2; id <= 4; id++) {
             open(id);

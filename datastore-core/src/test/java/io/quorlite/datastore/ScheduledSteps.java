@@ -8,7 +8,7 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** Runs what is scheduled when the test says so, and remembers the pauses that were asked for. */
+/** A manual scheduler that runs tasks only when the test says so, and records the requested delays. */
 final class ScheduledSteps extends ScheduledThreadPoolExecutor {
     final Queue<Runnable> waiting = new ArrayDeque<>();
     final List<Long> pauses = new ArrayList<>();

@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** A scripted log of two members. The other one leads, and its database comes when the test says so. */
+/** A scripted log for the follower of a two-member cluster. The test decides when the leader's snapshot arrives. */
 final class ScriptedFollower extends ScriptedReplication {
     private static final PeerAddress NOWHERE = new PeerAddress("127.0.0.1", 0);
 

@@ -15,7 +15,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
-/** A log that commits nothing by itself: the test answers each proposal, barrier and question as it wants. Not thread-safe. */
+/**
+ * A scripted log that commits nothing on its own: the test completes each proposal, read barrier and leader request.
+ * Not thread-safe.
+ */
 class ScriptedReplication implements Replication {
     record Sent(byte[] entry, ProposalListener listener) {
         List<Proposal> proposals() {
@@ -27,7 +30,7 @@ class ScriptedReplication implements Replication {
     final List<CompletableFuture<Long>> barriers = new ArrayList<>();
     final List<CompletableFuture<byte[]>> questions = new ArrayList<>();
 
-    /** The oldest entry that was not taken yet. */
+    /** Removes and returns the oldest proposed entry. */
     Sent take() {
         return sent.remove(0);
     }

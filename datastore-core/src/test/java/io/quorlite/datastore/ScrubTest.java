@@ -10,7 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ScrubTest {
     @Test
-    void aDatabaseThatWasReadIsLeftAloneForAnHour(@TempDir Path directory) throws Exception {
+    void pausesForAnHourAfterFullPass(@TempDir Path directory) throws Exception {
         AtomicInteger slices = new AtomicInteger();
         try (StoreState state =
                 new StoreState(SqliteStore.FACTORY, directory.resolve("quorlite.db"), 1, 1, failure -> {})) {

@@ -13,14 +13,17 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A session sees what it wrote and saw, at whichever member: one that leads since a moment may have yet to do it. */
+/**
+ * Tests that a session sees its own earlier reads and writes on any member, although a new leader may not have applied
+ * them yet.
+ */
 class SeenElsewhereTest {
     private static final Transaction SESSION = Transaction.DEFERRED.reads(ReadLevel.SESSION);
 
     private final List<ReadLevel> here = new ArrayList<>();
     private final List<ReadLevel> there = new ArrayList<>();
 
-    /** One that does nothing, and remembers what its reads may miss. */
+    /** Returns a no-op session that records the read level of each request in {@code levels}. */
     private static Session session(List<ReadLevel> levels) {
         return (Session) Proxy.newProxyInstance(
                 Session.class.getClassLoader(),
@@ -40,7 +43,7 @@ class SeenElsewhereTest {
     }
 
     @Test
-    void theLeaderIsAskedForTheNewest() throws SessionException {
+    void upgradesSessionReadLevelToLinearizableWhenForwarding() throws SessionException {
         try (MemberSession session = new MemberSession(session(here), () -> session(there), () -> false, () -> false)) {
             session.execute(Request.of("SELECT 1").in(SESSION));
             assertThat(here).containsExactly(ReadLevel.SESSION);
@@ -52,7 +55,7 @@ class SeenElsewhereTest {
     }
 
     @Test
-    void whoMindsNoOlderRowsWaitsForNobody() throws SessionException {
+    void keepsStaleReadLevelWhenForwarding() throws SessionException {
         try (MemberSession session = new MemberSession(session(here), () -> session(there), () -> false, () -> false)) {
             session.begin(Transaction.DEFERRED.reads(ReadLevel.STALE));
             assertThat(there).containsExactly(ReadLevel.STALE);

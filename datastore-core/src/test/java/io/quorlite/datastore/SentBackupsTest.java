@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class SentBackupsTest {
-    /** Takes ten seconds at the slowest. */
+    /** The backup size in bytes, which takes ten seconds at the minimum download rate. */
     private static final int BYTES = (int) (10 * SentBackups.BYTES_PER_SECOND_MIN);
 
     @TempDir
@@ -23,7 +23,7 @@ class SentBackupsTest {
     private final AtomicLong nanos = new AtomicLong();
 
     @Test
-    void whoTakesItTooSlowlyLosesIt() throws Exception {
+    void limitsDownloadsAndClosesSlowOnes() throws Exception {
         SentBackups sent = new SentBackups(staging, nanos::get);
         try (FileChannel slow = open(sent);
                 FileChannel slower = open(sent)) {
@@ -48,7 +48,7 @@ class SentBackupsTest {
     }
 
     @Test
-    void aFailureLeavesNothing() throws Exception {
+    void failedBackupLeavesNoFileAndFreesItsSlot() throws Exception {
         SentBackups sent = new SentBackups(staging, nanos::get);
         for (int i = 0; i < 3; i++) {
             assertThatThrownBy(() -> sent.open(file -> {

@@ -63,7 +63,7 @@ class SmallHeapTest {
     }
 
     @Test
-    void rejectsARequestWithAHugeResultAndChangesNothing() throws Exception {
+    void rejectsRequestWithHugeResultAndChangesNothing() throws Exception {
         try (Datastore store = open()) {
             putLargeValues(store);
             long revision = store.revision();
@@ -97,7 +97,7 @@ class SmallHeapTest {
     }
 
     @Test
-    void rejectsAWriteThatWouldScanTheDatabaseThousandsOfTimes() throws Exception {
+    void rejectsWriteThatWouldScanDatabaseThousandsOfTimes() throws Exception {
         try (Datastore store = open()) {
             putLargeValues(store);
             store.node().state().save(); // the database's size counts saved rows
@@ -117,7 +117,7 @@ class SmallHeapTest {
 
     /** The proposer is used directly, as if the data had grown after the check, or release 0.2 had logged the entry. */
     @Test
-    void appliesACommittedWriteWhoseResultDoesNotFit() throws Exception {
+    void appliesCommittedWriteWhoseResultDoesNotFit() throws Exception {
         try (Datastore store = open()) {
             putLargeValues(store);
             Txn txn = txn(List.of(ALL, new Op.DeleteRange(KeyRange.prefix(Bytes.utf8("large")), true), putOf("a")));

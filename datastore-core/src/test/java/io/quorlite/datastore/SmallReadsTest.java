@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** On a database just opened: no row is in memory. */
+/** Tests batched small reads on a freshly opened database, whose row cache is empty. */
 @Timeout(60)
 @RealTime
 class SmallReadsTest {
@@ -89,7 +89,7 @@ class SmallReadsTest {
     }
 
     @Test
-    void whatWaitsIsAnsweredByOneTaskAndByAnotherWhereItIsMuch() {
+    void batchesReadsInOneWorkerAndAddsAnotherUnderLoad() {
         SmallReads reads = reads(tasks::add);
         List<CompletableFuture<String>> results = new ArrayList<>();
         for (int i = 0; i < 64; i++) {
@@ -109,7 +109,7 @@ class SmallReadsTest {
             assertThat(results.get(i).join()).contains("key " + i, "value " + i);
             assertThat(isInMemory(i)).isTrue();
         }
-        tasks.pop().run(); // nothing is left for it
+        tasks.pop().run(); // the second worker finds an empty queue
         CompletableFuture<String> later = add(reads, 5);
         assertThat(tasks).hasSize(1);
         tasks.pop().run();
@@ -117,7 +117,7 @@ class SmallReadsTest {
     }
 
     @Test
-    void prefetchTakesIntoMemoryWhatItIsAskedFor() {
+    void prefetchCachesOnlyRequestedKeys() {
         state.use(store -> {
             store.prefetch(List.of(key(1), key(2), key(1), Bytes.utf8("nobody")));
             return true;
@@ -129,7 +129,7 @@ class SmallReadsTest {
     }
 
     @Test
-    void aReadThatIsRefusedLeavesTheOthersAlone() {
+    void failedReadDoesNotAffectOthersInBatch() {
         SmallReads reads = reads(tasks::add);
         CompletableFuture<String> before = add(reads, 1);
         CompletableFuture<String> refused = new CompletableFuture<>();
@@ -154,7 +154,7 @@ class SmallReadsTest {
     }
 
     @Test
-    void refusesWhatIsTooMuchAndEverythingWhenThePoolIsClosed() {
+    void rejectsReadsIfQueueIsFullOrPoolIsClosed() {
         SmallReads idle = reads(task -> {});
         for (int i = 0; i < NodeThreads.WAITING_READS_MAX; i++) {
             assertThat(add(idle, 0)).isNotDone();
@@ -169,7 +169,7 @@ class SmallReadsTest {
     }
 
     @Test
-    void forgetsNobodyWhileThreadsComeAndGo() throws Exception {
+    void completesEveryReadWhileWorkersStartAndStop() throws Exception {
         ExecutorService pool = Executors.newFixedThreadPool(2);
         try {
             SmallReads reads = reads(pool);
@@ -177,7 +177,7 @@ class SmallReadsTest {
             for (int i = 0; i < 20_000; i++) {
                 results.add(add(reads, i % KEYS));
                 if (i % 7 == 0) {
-                    results.get(i).get(30, TimeUnit.SECONDS); // the workers run dry now and then
+                    results.get(i).get(30, TimeUnit.SECONDS); // lets the workers drain the queue and exit
                 }
             }
             for (int i = 0; i < results.size(); i++) {

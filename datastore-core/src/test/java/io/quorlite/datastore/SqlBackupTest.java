@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Backups have the SQL databases, too. */
+/** Tests that backups include the SQL databases. */
 @Timeout(180)
 @RealTime
 @SafetyVerdict
@@ -65,7 +65,7 @@ class SqlBackupTest {
 
     @Test
     @Full
-    void aNewClusterHasThemAndGoesOnWritingAndSoDoWhoeverJoins() throws Exception {
+    void newClusterAndJoiningMemberHaveRestoredSqlDatabases() throws Exception {
         Datastore old = cluster.member("n1");
         Backup backup;
         try (SqlClient client = new SqlClient(() -> old)) {
@@ -102,7 +102,7 @@ class SqlBackupTest {
 
     @Test
     @Full
-    void encryptedItSaysWhatIsInItAndComesBackAsItWas() throws Exception {
+    void encryptedBackupHasReadableMetadataAndDecryptsUnchanged() throws Exception {
         Backup backup = cluster.member("n1").backup(file);
         Path encrypted = temp.resolve("backup.enc");
         Passphrase passphrase = Passphrase.in(Files.writeString(temp.resolve("pass"), "only my notebook knows"));
@@ -115,7 +115,7 @@ class SqlBackupTest {
     }
 
     @Test
-    void whatIsCutOffOrChangedIsToldAndMakesNoMember() throws Exception {
+    void rejectsTruncatedOrModifiedBackup() throws Exception {
         cluster.member("n1").backup(file);
         byte[] whole = Files.readAllBytes(file);
         DatastoreConfig config = cluster.config("n2").build();
@@ -128,7 +128,7 @@ class SqlBackupTest {
     }
 
     @Test
-    void withoutAnyTheFileIsAsItAlwaysWas() throws Exception {
+    void backupWithoutSqlDatabasesKeepsFormat1() throws Exception {
         Datastore store = cluster.member("n1");
         get(store.databases().drop("app"));
         get(store.databases().drop("other"));
@@ -141,7 +141,7 @@ class SqlBackupTest {
     }
 
     @Test
-    void aBackupWithoutAnyLeavesThemAlone() throws Exception {
+    void restoringBackupWithoutSqlDatabasesKeepsExistingOnes() throws Exception {
         Datastore store = cluster.member("n1");
         get(store.databases().drop("app"));
         get(store.databases().drop("other"));
@@ -164,10 +164,13 @@ class SqlBackupTest {
         assertThat(values(store, "live", "SELECT n FROM t")).containsExactly(1L, 2L);
     }
 
-    /** All members load it at one place in the log, and what was there before is a backup with everything. */
+    /**
+     * All members load the backup at the same log index, and the backup of the replaced data includes its SQL
+     * databases.
+     */
     @Test
     @Full
-    void aRunningClusterTakesThemAndHasItsOwnInABackup() throws Exception {
+    void clusterRestoreReplacesSqlDatabasesAndBacksUpOldOnes() throws Exception {
         cluster.addVoter("n2", 2);
         cluster.addVoter("n3", 3);
         Callable<Datastore> leader = cluster::leader;

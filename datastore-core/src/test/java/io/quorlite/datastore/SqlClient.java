@@ -16,7 +16,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** What tests ask of SQL databases, and one client that writes all the time. */
+/** SQL helpers for tests, and a background client that writes continuously. */
 @SafetyVerdict
 final class SqlClient implements AutoCloseable {
     private final Callable<Datastore> leader;
@@ -25,7 +25,7 @@ final class SqlClient implements AutoCloseable {
     private volatile boolean closed;
     private volatile @Nullable Throwable failure;
 
-    /** Writes numbers into the table {@code numbers} of the database {@code app}, from 0 on, each once. */
+    /** Starts inserting the numbers 0, 1, 2, ... into the table {@code numbers} of the database {@code app}. */
     SqlClient(Callable<Datastore> leader) {
         this.leader = leader;
         thread.start();
@@ -42,7 +42,7 @@ final class SqlClient implements AutoCloseable {
         }
     }
 
-    /** Waits until it has written so many more. */
+    /** Waits until the client has inserted {@code numbers} more rows. */
     void awaitMore(int numbers) throws Exception {
         int end = written.get() + numbers;
         await("writes", () -> written.get() >= end || failure != null);
@@ -51,7 +51,7 @@ final class SqlClient implements AutoCloseable {
         }
     }
 
-    /** How many it has written. */
+    /** Stops the client and returns the number of rows that it inserted. */
     int end() throws Exception {
         closed = true;
         thread.join();
@@ -65,7 +65,7 @@ final class SqlClient implements AutoCloseable {
         thread.join();
     }
 
-    /** Runs what may be repeated also where nobody knows whether it was done. */
+    /** Runs an idempotent statement, retrying after a conflict, an unreachable leader or an unknown outcome. */
     static void repeat(Callable<Datastore> leader, String name, String sql) throws Exception {
         while (true) {
             try {
@@ -76,7 +76,7 @@ final class SqlClient implements AutoCloseable {
                     throw e;
                 }
             } catch (IllegalStateException | NullPointerException closed) {
-                // between two questions who leads
+                // The leader was stopped, or does not have the database yet.
             }
             Thread.sleep(10);
         }
@@ -90,7 +90,7 @@ final class SqlClient implements AutoCloseable {
         }
     }
 
-    /** The same from a member that may have to be given the database first. */
+    /** Returns the first column of a query's rows, retrying while the member is still waiting for the database. */
     static List<Object> awaitValues(Datastore store, String name, String query) throws Exception {
         List<Object> values = new ArrayList<>();
         await("the database " + name, () -> {
@@ -106,7 +106,7 @@ final class SqlClient implements AutoCloseable {
         return values;
     }
 
-    /** The first column of a query's rows. */
+    /** Returns the first column of a query's rows. */
     static List<Object> values(Datastore store, String name, String query) throws SessionException {
         List<Object> values = new ArrayList<>();
         for (Object[] row :

@@ -22,7 +22,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members come back again and again to a log that has been cut, while databases are written, made and dropped. */
+/**
+ * Tests members that repeatedly restart after log compaction and need a snapshot, while databases are written, created
+ * and dropped.
+ */
 @Full
 @Timeout(240)
 @RealTime
@@ -35,7 +38,7 @@ class SqlCopiesUnderLoadTest {
     Path temp;
 
     @Test
-    void eachRowIsThereOnceOnEveryMember() throws Exception {
+    void everyMemberHasEachRowExactlyOnce() throws Exception {
         long seed = Seeds.first();
         Random random = new Random(seed);
         try (TestCluster cluster =
@@ -84,14 +87,18 @@ class SqlCopiesUnderLoadTest {
         }
     }
 
-    /** As a crash leaves it: the SQL databases of a copy are in place, and the keys are not. */
+    /**
+     * Simulates a crash during snapshot installation: the SQL databases are installed, but the key-value database is
+     * not.
+     */
     private void interruptInstallation(Datastore leader, int stopped) throws Exception {
         for (String name : leader.databases().names()) {
             SqlDatabase database = Objects.requireNonNull(leader.databases().database(name));
             Path copy = temp.resolve("copy-" + System.nanoTime());
             database.copyTo(copy);
             Path decided = temp.resolve("n" + stopped + "/db/sql/" + Long.toHexString(database.id()) + ".db.install");
-            // An atomic move replaces the file of an earlier round, which remains if the database was not opened since.
+            // An atomic move replaces the file of an earlier iteration, which remains if the database was not opened
+            // since.
             Files.move(copy, decided, StandardCopyOption.ATOMIC_MOVE);
         }
     }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One of three members has a small disk, and another leads. */
+/** Tests three members, of which one follower has a small disk. */
 @Timeout(180)
 @RealTime
 @SafetyVerdict
@@ -32,7 +32,7 @@ class SqlNoRoomTest {
     private static final long LITTLE = 100L << 20;
     private static final long PLENTY = 50L << 30;
 
-    /** More than the small disk has room for, once in the WAL and once in the file. */
+    /** An insert that does not fit on the small disk, as it needs space both in the WAL and in the database file. */
     private static final String LARGE =
             "INSERT INTO t(b) WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n"
                     + " WHERE i < 60) SELECT zeroblob(1000000) FROM n";
@@ -84,7 +84,7 @@ class SqlNoRoomTest {
     }
 
     @Test
-    void aTransactionThatIsTooLargeForAMembersDiskWaitsThereForRoomAndAllElseGoesOn() throws Exception {
+    void followerPausesOnlyAffectedDatabaseUntilSpaceIsFreed() throws Exception {
         repeat(leader, "app", LARGE);
         await("word of it", () -> status("app").lacksRoom());
         assertThat(status("app").needsCopy()).isFalse();

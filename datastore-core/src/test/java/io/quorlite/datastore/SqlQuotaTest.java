@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two SQL databases that may take 4 MiB together. */
+/** Tests two SQL databases with a shared quota of 4 MiB. */
 @Timeout(120)
 class SqlQuotaTest {
     private static final long MIB = 1 << 20;
@@ -49,7 +49,7 @@ class SqlQuotaTest {
     }
 
     @Test
-    void whatIsFullTakesDeletionsAndThenRowsAgain() throws Exception {
+    void fullDatabaseAcceptsDeletesAndThenInsertsAgain() throws Exception {
         fill("app");
         long full = rows("app");
         assertThat(full).isBetween(2_000L, 4_200L);
@@ -60,9 +60,9 @@ class SqlQuotaTest {
         assertThat(rows("app")).isEqualTo(1_001);
     }
 
-    /** A file that has become long keeps its room until then. */
+    /** A file that has grown keeps counting against the quota until it is vacuumed. */
     @Test
-    void vacuumGivesTheRoomToOtherDatabases() throws Exception {
+    void vacuumFreesQuotaForOtherDatabases() throws Exception {
         fill("app");
         assertFull("other", "INSERT INTO t(b) VALUES (randomblob(100000))");
         run(store, "app", "DELETE FROM t");
@@ -75,8 +75,8 @@ class SqlQuotaTest {
     }
 
     @Test
-    void whatIsCommittedCountsAtOnceAndAfterARestart() throws Exception {
-        run(store, "app", "INSERT INTO t(b) VALUES (randomblob(500000))"); // too little to leave the WAL
+    void committedDataCountsImmediatelyAndAfterRestart() throws Exception {
+        run(store, "app", "INSERT INTO t(b) VALUES (randomblob(500000))"); // small enough to stay in the WAL
         long used = store.databases().fileBytes();
         assertThat(used).isGreaterThan(500_000);
         assertFull("other", "INSERT INTO t(b) VALUES (randomblob(3800000))");
@@ -89,7 +89,7 @@ class SqlQuotaTest {
     }
 
     @Test
-    void aTransactionGoesOnWithoutTheStatementThatWasTooMuch() throws Exception {
+    void transactionContinuesAfterStatementExceedsQuota() throws Exception {
         try (Connection connection = store.databases().dataSource("app").getConnection();
                 Statement statement = connection.createStatement()) {
             connection.setAutoCommit(false);
@@ -106,7 +106,7 @@ class SqlQuotaTest {
     }
 
     @Test
-    void aLargerQuotaCountsAtOnce() throws Exception {
+    void raisedQuotaAppliesImmediately() throws Exception {
         fill("app");
         store.databases().quotaBytes(8 * MIB);
         run(store, "app", "INSERT INTO t(b) VALUES (randomblob(100000))");

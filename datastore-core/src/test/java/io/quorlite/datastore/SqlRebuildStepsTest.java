@@ -30,10 +30,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a member does where it cannot serve an SQL database, one step at a time. {@link SqlRebuildTest} has whole clusters. */
+/**
+ * Tests, step by step, how a member handles an SQL database that it cannot serve. {@link SqlRebuildTest} tests whole
+ * clusters.
+ */
 @Timeout(60)
 class SqlRebuildStepsTest {
-    /** Its leader says that it got something else than anybody does. */
+    /** A commit group with a leader's result hash that no replica can reproduce. */
     private static final SqlRound ROUND = new SqlRound(
             1,
             1,
@@ -53,7 +56,7 @@ class SqlRebuildStepsTest {
     private Datastore store;
     private SqlDatabases databases;
 
-    /** Three voters, one of which leads. */
+    /** A scripted group of three voters and a learner. */
     private static final class Group extends ScriptedReplication {
         final List<Long> asked = new ArrayList<>();
         long self = 1;
@@ -99,7 +102,7 @@ class SqlRebuildStepsTest {
         }
     }
 
-    /** Those of the cluster, as this member sees them. */
+    /** An in-memory implementation of the system records. */
     private static final class Records implements SystemRecords {
         private final MapRecords all = new MapRecords();
 
@@ -166,9 +169,12 @@ class SqlRebuildStepsTest {
                 .tick();
     }
 
-    /** Two that each lack another database would else hand over to each other, and never to the one that has both. */
+    /**
+     * Otherwise two members that each lack a different database could alternate, and never pick the member that has
+     * both.
+     */
     @Test
-    void eachOfThemLeadsInItsTurn() {
+    void transfersLeadershipRoundRobin() {
         database().outvoted(1);
         for (long leader = 1; leader <= 3; leader++) {
             group.self = leader;
@@ -179,24 +185,24 @@ class SqlRebuildStepsTest {
     }
 
     @Test
-    void oneThatDoesNotAnswerIsPassedOver() {
+    void leadershipTransferSkipsUnreachableVoter() {
         database().outvoted(1);
         group.silent = 2;
         tick();
         assertThat(group.asked).containsExactly(2L, 3L);
     }
 
-    /** A voter that is away may leave the vote open for long. */
+    /** An unreachable voter can keep the vote open for a long time. */
     @Test
-    void aLeaderHandsOverWhileTheVoteAboutItsResultsIsOpen() {
+    void leaderTransfersLeadershipWhileDivergenceVoteIsOpen() {
         differ();
         tick();
         assertThat(group.asked).containsExactly(2L);
     }
 
-    /** It cannot go on by itself then, also where most members agree with it. */
+    /** Without its unapplied commit groups the member cannot continue on its own, even if it wins the vote. */
     @Test
-    void whoHasLetGoOfWhatCameMeanwhileTakesACopyOfWhoeverLeadsNext() {
+    void memberThatDroppedCommitGroupsFetchesSnapshotFromNextLeader() {
         ResultDifference difference = differ();
         databases.apply(ROUND, Long.MAX_VALUE / 2, 2, 1);
         records.commit(SystemTxn.put("sql-result/1/1/2", Bytes.utf8("1 " + Long.toHexString(difference.own()))));

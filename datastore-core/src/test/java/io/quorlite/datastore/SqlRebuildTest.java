@@ -23,7 +23,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A row was changed behind a member's back, and statements find it. */
+/**
+ * Tests the repair of an SQL database whose file was modified externally, so that statements give different results.
+ */
 @Timeout(180)
 @RealTime
 @SafetyVerdict
@@ -51,7 +53,7 @@ class SqlRebuildTest {
     }
 
     @Test
-    void aFollowerThatDiffersIsGivenTheDatabaseWhileItsKeysAreServedAndWritesGoOn() throws Exception {
+    void divergedFollowerInstallsSnapshotWhileWritesContinue() throws Exception {
         int victim = cluster.follower();
         loseRow(victim, 2);
         try (SqlClient client = new SqlClient(leader)) {
@@ -79,7 +81,7 @@ class SqlRebuildTest {
     }
 
     @Test
-    void aLeaderThatDiffersFromMostHandsOverAndNothingIsLost() throws Exception {
+    void divergedLeaderTransfersLeadershipAndLosesNoWrite() throws Exception {
         int victim = cluster.leader();
         loseRow(victim, 2);
         Datastore wrong = cluster.member(victim);
@@ -94,7 +96,8 @@ class SqlRebuildTest {
             }
             return wrong.status().replication().isLeader();
         });
-        repeat(() -> wrong, "app", "UPDATE numbers SET n = n + 100 WHERE n < 3"); // one row here, two elsewhere
+        // updates one row on this member, two on the others
+        repeat(() -> wrong, "app", "UPDATE numbers SET n = n + 100 WHERE n < 3");
 
         await("a copy", () -> wrong.node().sql().rebuild().done() == 1);
 
@@ -106,7 +109,7 @@ class SqlRebuildTest {
         assertThat(wrong.node().sql().rebuild().done()).as("repairs").isOne();
     }
 
-    /** As nothing but a fault of the machine does it. */
+    /** Deletes a row directly from a member's database file, to simulate a hardware fault. */
     private void loseRow(int member, int number) throws Exception {
         for (Datastore each : cluster.members()) {
             await(

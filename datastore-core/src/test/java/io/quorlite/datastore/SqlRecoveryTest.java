@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/** What becomes of SQL databases where nobody else has them. */
+/** Tests the recovery of SQL databases if no other member has them. */
 @Timeout(180)
 @RealTime
 @SafetyVerdict
@@ -43,7 +43,7 @@ class SqlRecoveryTest {
 
     @Test
     @Full
-    void whoIsLeftOfAClusterHasThemAlsoWhereTheFileLacksWhatTheLogHas() throws Exception {
+    void survivorRebuildsMissingDatabaseFromLog() throws Exception {
         try (GrowingCluster cluster = new GrowingCluster(temp, settings -> {})) {
             Datastore first = cluster.start("n1");
             cluster.addVoter("n2", 2);
@@ -67,9 +67,12 @@ class SqlRecoveryTest {
         }
     }
 
-    /** As a leader leaves them that is killed: they do what its followers have, before its own log and keys are written. */
+    /**
+     * A killed leader can leave this state: its SQL databases commit what the followers have, before its own log and
+     * keys are on disk.
+     */
     @Test
-    void databasesThatAreFurtherThanLogAndKeysGoOnFromThere() throws Exception {
+    void forceNewGroupKeepsDatabasesThatAreAheadOfLog() throws Exception {
         try (GrowingCluster cluster = new GrowingCluster(temp, settings -> {})) {
             Path directory = cluster.directory("n1");
             Datastore first = cluster.start("n1");
@@ -101,7 +104,7 @@ class SqlRecoveryTest {
         }
     }
 
-    /** Nothing else is left where it goes. */
+    /** Copies a file or directory tree, replacing anything at the target. */
     private static void copy(Path from, Path to) throws IOException {
         if (Files.exists(to)) {
             try (Stream<Path> old = Files.walk(to)) {
@@ -118,9 +121,9 @@ class SqlRecoveryTest {
         }
     }
 
-    /** As an upgrade does that is taken back. */
+    /** An upgrade rollback restores an older key-value database in this way. */
     @Test
-    void keysThatAreTakenBackFindTheirDatabasesAgain() throws Exception {
+    void sqlDatabasesSurviveRollbackOfKeyValueDatabase() throws Exception {
         try (GrowingCluster cluster = new GrowingCluster(temp, settings -> {})) {
             begin(cluster.start("n1"));
             cluster.stop("n1");
@@ -147,7 +150,7 @@ class SqlRecoveryTest {
     }
 
     @Test
-    void anOnlyMemberThatLostOneServesAllElseAndSaysWhatHelps() throws Exception {
+    void singleNodeWithLostDatabaseServesOthersAndSuggestsRemedy() throws Exception {
         try (GrowingCluster cluster =
                 new GrowingCluster(temp, settings -> settings.snapshotEntries(5).logTailEntries(0))) {
             Datastore before = cluster.start("n1");
@@ -190,7 +193,7 @@ class SqlRecoveryTest {
         }
     }
 
-    /** How often a member says that nobody can give it a database. */
+    /** Runs 20 repair ticks and returns how often the member logged that no other voter can send a snapshot. */
     private static long saidInManyLooks(Datastore store) throws Exception {
         Logger logger = (Logger) LoggerFactory.getLogger(SqlRebuild.class);
         ListAppender<ILoggingEvent> said = new ListAppender<>();

@@ -29,8 +29,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Each database has a file of its own, and a crash leaves each at a moment of its own. Directories are copied while nobody writes,
- * and put together from different moments.
+ * Tests restarts after a crash that left each database file at a different point. The tests copy a directory at two
+ * idle moments and combine files from both copies.
  */
 @Timeout(120)
 @RealTime
@@ -47,7 +47,7 @@ class SqlRestartTest {
     private Path earlier;
     private Path later;
 
-    /** Ten rows earlier, twenty later, in a member that goes on. */
+    /** Copies a running member's directory after ten rows ({@code earlier}) and after twenty ({@code later}). */
     @BeforeEach
     void write() throws Exception {
         Path running = temp.resolve("running");
@@ -68,13 +68,13 @@ class SqlRestartTest {
     }
 
     @Test
-    void aDatabaseBehindTheKeysGetsItsRoundsFromTheLog() throws Exception {
+    void replaysLogToDatabaseThatIsBehindKeys() throws Exception {
         replace(SQL);
         assertGoesOn(later);
     }
 
     @Test
-    void aDatabaseAheadOfTheKeysDoesNothingTwice() throws Exception {
+    void databaseAheadOfKeysAppliesNothingTwice() throws Exception {
         for (String file : KEYS) {
             replace(file);
         }
@@ -82,13 +82,13 @@ class SqlRestartTest {
     }
 
     @Test
-    void aDatabaseThatIsGoneComesAgainFromTheLog() throws Exception {
+    void rebuildsMissingDatabaseFromLog() throws Exception {
         delete(later.resolve(SQL));
         assertGoesOn(later);
     }
 
     @Test
-    void aDamagedDatabaseComesAgainFromTheLogAndStaysBesideIt() throws Exception {
+    void rebuildsCorruptDatabaseFromLogAndKeepsCorruptFile() throws Exception {
         try (RandomAccessFile file =
                 new RandomAccessFile(later.resolve(SQL + "/1.db").toFile(), "rw")) {
             file.write(new byte[8_192]);
@@ -97,9 +97,9 @@ class SqlRestartTest {
         assertThat(later.resolve(SQL + "/1.db.damaged")).exists();
     }
 
-    /** Whoever put the wrong keys there can still put back the right ones. */
+    /** An operator who installed the wrong key-value database must still be able to put the right one back. */
     @Test
-    void aStartThatIsRefusedDeletesNothing() throws Exception {
+    void refusedStartDeletesNoSqlDatabase() throws Exception {
         try (Datastore store = open(later)) {
             await("a leader", () -> store.status().replication().isLeader());
             TestCluster.put(store, "key", "value");
@@ -116,9 +116,9 @@ class SqlRestartTest {
         assertGoesOn(later);
     }
 
-    /** What the log has dropped by then only another member can give. */
+    /** After log compaction, only another member could supply the data. */
     @Test
-    void aDatabaseThatIsGoneForGoodIsNotTakenForANewOne() throws Exception {
+    void lostDatabaseIsNotMistakenForEmptyOne() throws Exception {
         try (Datastore store = open(later)) {
             await("a leader", () -> store.status().replication().isLeader());
             TestCluster.put(store, "key", "value");
@@ -134,14 +134,14 @@ class SqlRestartTest {
                                 e -> assertThat(e.is(Condition.UNREACHABLE)).isTrue());
                 get(store.databases().create("other"));
                 DatabasesTest.repeat(() -> store, "other", "CREATE TABLE IF NOT EXISTS t(a)");
-                get(store.compactLog()); // which needs nothing of the log any more
+                get(store.compactLog()); // the lost database does not hold back compaction
             }
         }
     }
 
-    /** Nobody else has more of it: it can be taken out, and begin anew. */
+    /** No other member has more data, so the operator can export what is left and recreate the database. */
     @Test
-    void anOnlyMemberGivesOutWhatItHasLeft() throws Exception {
+    void singleNodeExportsIncompleteDatabaseAsStale() throws Exception {
         try (Datastore store = open(later)) {
             await("a leader", () -> store.status().replication().isLeader());
             TestCluster.put(store, "key", "value");
@@ -165,9 +165,12 @@ class SqlRestartTest {
         }
     }
 
-    /** As a leader is that loses power: the others, which are lost now, had the last entries on their disks. */
+    /**
+     * A leader can lose its log tail in a power failure, if only the other members, now lost, had synced the last
+     * entries.
+     */
     @Test
-    void aSurvivorThatLostTheEndOfItsLogGoesOnWithWhatThatStillHas() throws Exception {
+    void survivorWithTruncatedLogContinuesWithRemainingEntries() throws Exception {
         replace(SQL);
         SegmentedLogStorage log = SegmentedLogStorage.open(later.resolve("raft/log"), LogOptions.DEFAULT, failed -> {});
         assertThat(log.truncateSuffix(log.getLastLogIndex() - 4)).isTrue();

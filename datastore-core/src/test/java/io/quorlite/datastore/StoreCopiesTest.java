@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members that are sent another's data have the SQL databases, too. */
+/** Tests that snapshots include the SQL databases. */
 @Timeout(180)
 @RealTime
 @SafetyVerdict
@@ -38,7 +38,7 @@ class StoreCopiesTest {
 
     @Test
     @Full
-    void aNewcomerHasAllDatabasesWhileWritesGoOn() throws Exception {
+    void joiningMemberReceivesAllDatabasesUnderLoad() throws Exception {
         try (GrowingCluster cluster = new GrowingCluster(temp, settings -> {})) {
             Datastore first = cluster.start("n1");
             begin(first);
@@ -61,7 +61,7 @@ class StoreCopiesTest {
 
     @Test
     @Full
-    void aMemberThatLagsTooFarAndOneWhoseKeysAreDamagedHaveThemAgain() throws Exception {
+    void laggingOrCorruptMemberReceivesSqlDatabasesInSnapshot() throws Exception {
         try (TestCluster cluster =
                 new TestCluster(temp, settings -> settings.snapshotEntries(50).logTailEntries(10)).startAll()) {
             Callable<Datastore> leader = () -> cluster.member(cluster.leader());
@@ -91,20 +91,20 @@ class StoreCopiesTest {
                 requireNumbers(client.end(), cluster.members());
                 assertThat(cluster.member(lagging).counts().rebuilds()).isEqualTo(1);
             }
-            cluster.awaitCompared(); // whoever was sent a copy is a witness again
+            cluster.awaitCompared(); // a snapshot's receiver counts in hash comparisons again
         }
     }
 
-    /** The SQL databases are replaced first: a crash behind that leaves them further than the keys. */
+    /** The SQL databases are installed first, so a crash after that leaves them ahead of the keys. */
     @Test
     @Full
-    void databasesThatAreAheadOfTheKeysPassOverWhatTheyHave() throws Exception {
+    void databaseAheadOfKeysSkipsEntriesItAlreadyHas() throws Exception {
         try (TestCluster cluster = new TestCluster(temp, settings -> {}).startAll()) {
             Callable<Datastore> leader = () -> cluster.member(cluster.leader());
             begin(leader.call());
             int behind = cluster.follower();
             awaitDatabase(cluster.member(behind));
-            requireNumbers(0, List.of(cluster.member(behind))); // so it has a file
+            requireNumbers(0, List.of(cluster.member(behind))); // ensures that the database file exists
             cluster.stop(behind);
             for (int i = 0; i < 5; i++) {
                 repeat(leader, "app", "INSERT INTO numbers VALUES (" + i + ")");
@@ -113,7 +113,7 @@ class StoreCopiesTest {
             Objects.requireNonNull(leader.call().databases().database("app")).copyTo(copy);
             Path databases = temp.resolve("n" + behind + "/db/sql");
             Files.move(copy, databases.resolve("1.db.install"));
-            Files.delete(databases.resolve("1.db")); // as where it had none before
+            Files.delete(databases.resolve("1.db")); // as if the member had never had the file
             Files.writeString(databases.resolve("2.db.copy"), "half of one that these keys know nothing of");
 
             Datastore member = cluster.start(behind);
@@ -127,7 +127,7 @@ class StoreCopiesTest {
     }
 
     @Test
-    void whatIsCutOffOrDamagedIsRefusedAndNothingIsReplaced() throws Exception {
+    void rejectsTruncatedOrCorruptSnapshotAndReplacesNothing() throws Exception {
         try (GrowingCluster cluster = new GrowingCluster(temp, settings -> {})) {
             Datastore store = cluster.start("n1");
             begin(store);
@@ -154,7 +154,7 @@ class StoreCopiesTest {
     }
 
     @Test
-    void aDamagedDatabaseIsNoDamageOfTheKeys() throws Exception {
+    void corruptSqlDatabaseDoesNotMarkKeysAsCorrupt() throws Exception {
         try (GrowingCluster cluster = new GrowingCluster(temp, settings -> {})) {
             Datastore whole = cluster.start("n1");
             begin(whole);

@@ -22,13 +22,13 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A damaged database and the one that takes its place. */
+/** Tests saving the key-value database and replacing a corrupt one. */
 class StoreStateTest {
     @TempDir
     Path temp;
 
     @Test
-    void aDatabaseThatCouldNotBeOpenedAgainIsReplaced() throws Exception {
+    void replacesDatabaseThatFailedToReopen() throws Exception {
         ScriptedFiles files = new ScriptedFiles();
         try (StoreState state = open(files)) {
             Path copy = temp.resolve("copy.db");
@@ -46,9 +46,9 @@ class StoreStateTest {
         }
     }
 
-    /** They are sent to another member; a large copy takes minutes. */
+    /** Verifying a large snapshot takes minutes, so callers must fail immediately and retry on another member. */
     @Test
-    void nobodyWaitsWhileACopyIsVerified() throws Exception {
+    void callersFailFastWhileSnapshotIsVerified() throws Exception {
         ScriptedFiles files = new ScriptedFiles();
         List<Kind> refusals = new ArrayList<>();
         try (StoreState state = open(files)) {
@@ -66,7 +66,7 @@ class StoreStateTest {
     }
 
     @Test
-    void aDatabaseThatIsKnownToBeWrongIsUsedAgainOnlyWhereItsMemberBeginsAnotherCluster() throws Exception {
+    void divergedDatabaseIsUsableOnlyInNewCluster() throws Exception {
         try (StoreState state = open(SqliteStore.FACTORY)) {
             state.outvoted().set();
         }
@@ -74,16 +74,16 @@ class StoreStateTest {
             assertThat(state.isDamaged()).isTrue();
         }
 
-        var unused = Adoption.adopt(temp.resolve("quorlite.db"), 2); // what recover does, once the others are lost
+        var unused = Adoption.adopt(temp.resolve("quorlite.db"), 2); // as recover does after a quorum loss
 
         try (StoreState state = replaceable(2)) {
             assertThat(state.isDamaged()).isFalse();
         }
     }
 
-    /** It takes a second name of the file and a copy of its WAL to look at one that nobody opens. */
+    /** Inspecting a database without opening it needs a hard link and a copy of its WAL, which may be impossible. */
     @Test
-    void aDatabaseThatIsKnownToBeWrongNeedNotBeLookedAtFromOutside() throws Exception {
+    void opensDivergedDatabaseForPositionIfInspectionFails() throws Exception {
         ScriptedFiles files = new ScriptedFiles();
         try (StoreState state = open(files)) {
             apply(state, 7);
@@ -105,9 +105,12 @@ class StoreStateTest {
         return new StoreState(files, temp.resolve("quorlite.db"), clusterId, 1, failure -> {}, true);
     }
 
-    /** The log is cut below what is persisted, and whoever is sent a copy has no log of what comes before its end. */
+    /**
+     * The log is compacted up to the persisted index, and a snapshot's receiver has no earlier entries, so neither may
+     * lack applied data.
+     */
     @Test
-    void whatIsPersistedOrCopiedHasAllThatWasAppliedThoughItWasNotWrittenYet() throws Exception {
+    void persistAndSnapshotIncludeUnsavedAppliedEntries() throws Exception {
         List<Throwable> failures = new ArrayList<>();
         try (StoreState state = open(new ScriptedFiles())) {
             apply(state, 7);
@@ -130,9 +133,9 @@ class StoreStateTest {
         assertThat(failures).isEmpty();
     }
 
-    /** Who asked for the copy may just try again; the member cannot go on. */
+    /** The snapshot's requester might merely retry, but the member must stop. */
     @Test
-    void aMemberThatCannotWriteWhatItAppliedIsToldWhyWhoeverHadItWritten() throws Exception {
+    void saveFailureDuringSnapshotIsReportedAsFatal() throws Exception {
         List<Throwable> failures = new ArrayList<>();
         StorageException failure = new StorageException("injected");
         ScriptedFiles files = new ScriptedFiles();

@@ -50,7 +50,7 @@ class SystemRecordsTest {
     }
 
     @Test
-    void changesShowWhereTheyWereMadeWhenTheCallIsAnswered() throws Exception {
+    void changeIsVisibleLocallyWhenCommitCompletes() throws Exception {
         try (Datastore store = open(1)) {
             SystemRecords records = store.system();
             long revision = store.revision();
@@ -67,7 +67,7 @@ class SystemRecordsTest {
     }
 
     @Test
-    void aRecordIsConsumedOnceHoweverManyTry() throws Exception {
+    void onlyOneOfConcurrentConditionalDeletesSucceeds() throws Exception {
         try (Datastore store = open(1)) {
             get(store.system().commit(SystemTxn.put("token/a", ONE)));
             SystemTxn consume = new SystemTxn(
@@ -88,7 +88,7 @@ class SystemRecordsTest {
     }
 
     @Test
-    void aLearnerChangesRecordsAndSeesWhatOthersChanged() throws Exception {
+    void learnerWritesRecordsAndSeesOthersChanges() throws Exception {
         try (Datastore leader = open(1);
                 Datastore learner = open(2)) {
             get(learner.system().commit(SystemTxn.put("a", ONE)));
@@ -102,13 +102,13 @@ class SystemRecordsTest {
     }
 
     @Test
-    void listenersHearOfChangesThatHappenedAndFindThem() throws Exception {
+    void notifiesListenersOnlyOfAppliedChanges() throws Exception {
         Member alone = new Member(1, "n1", new PeerAddress("127.0.0.1", 1), false);
         try (Datastore store = open(1, new MemoryGroup(List.of(alone)))) {
             await(
                     "what it says by itself",
                     () -> store.system().list("version/").size() == 2);
-            get(store.system().commit(SystemTxn.put("b", ONE))); // listeners have heard of all before it
+            get(store.system().commit(SystemTxn.put("b", ONE))); // all earlier notifications are done by now
             List<Optional<SystemRecord>> heard = Collections.synchronizedList(new ArrayList<>());
             store.system().listen(() -> {
                 throw new IllegalStateException("a listener's own");
@@ -127,7 +127,7 @@ class SystemRecordsTest {
     }
 
     @Test
-    void recordsOutliveARestart() throws Exception {
+    void recordsSurviveRestart() throws Exception {
         try (Datastore store = open(1)) {
             get(store.system().commit(SystemTxn.put("a", ONE)));
         }
@@ -137,7 +137,7 @@ class SystemRecordsTest {
     }
 
     @Test
-    void refusesWhatDoesNotFitInAnEntry() throws Exception {
+    void rejectsTransactionLargerThanEntryLimit() throws Exception {
         try (Datastore store = open(1)) {
             List<SystemTxn.Change> large = new ArrayList<>();
             for (int i = 0; i < SystemTxn.CHANGES_MAX; i++) {
@@ -151,7 +151,7 @@ class SystemRecordsTest {
 
     @Test
     @Full
-    void aMemberThatIsSentTheDatabaseHasItsRecordsAndTellsItsListeners() throws Exception {
+    void snapshotInstallUpdatesRecordsAndNotifiesListeners() throws Exception {
         try (TestCluster cluster =
                 new TestCluster(temp, settings -> settings.snapshotEntries(50).logTailEntries(10)).startAll()) {
             int lagging = cluster.follower();

@@ -15,7 +15,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Three members in this process, on free ports of the loopback address. */
+/** A three-member cluster in this process, on free loopback ports. */
 final class TestCluster implements AutoCloseable {
     static final int SIZE = 3;
     private static final long DEADLINE_SECONDS = 60;
@@ -31,7 +31,7 @@ final class TestCluster implements AutoCloseable {
         this.addresses = freeAddresses();
     }
 
-    /** All at the same time, as the first start wants it. */
+    /** Starts all members, which a new cluster requires, and waits until each serves linearizable reads. */
     TestCluster startAll() throws Exception {
         for (int i = 0; i < SIZE; i++) {
             start(i);
@@ -81,7 +81,7 @@ final class TestCluster implements AutoCloseable {
         return List.copyOf(running.values());
     }
 
-    /** The number of a running member that leads, as soon as there is one. */
+    /** Waits for a leader and returns its number. */
     int leader() throws Exception {
         int[] leader = {-1};
         await("a leader", () -> {
@@ -103,7 +103,7 @@ final class TestCluster implements AutoCloseable {
                 .orElseThrow();
     }
 
-    /** Waits until all running members have applied the same. */
+    /** Waits until all running members have the same history hash. */
     @SafetyVerdict
     void awaitEqual() throws Exception {
         await("equal members", () -> {
@@ -116,8 +116,8 @@ final class TestCluster implements AutoCloseable {
     }
 
     /**
-     * Waits until all know that they have the same as a whole. They find that at an entry that all have applied with no compaction
-     * under way; so there are some.
+     * Waits until the hash check has confirmed on every member that all data is identical. That needs an entry that all
+     * members applied with no compaction in progress, so this method keeps writing.
      */
     @SafetyVerdict
     void awaitCompared() throws Exception {
@@ -138,7 +138,7 @@ final class TestCluster implements AutoCloseable {
         return future.get(DEADLINE_SECONDS, TimeUnit.SECONDS);
     }
 
-    /** Waits for a level. */
+    /** Polls until the condition is true, and fails at the deadline. */
     static void await(String what, Callable<Boolean> level) throws Exception {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(DEADLINE_SECONDS);
         while (!level.call()) {

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorlite.integrity.Verdict;
 import org.junit.jupiter.api.Test;
 
-/** Whose data a damaged member takes. */
+/** Tests from which leader a corrupt member accepts a snapshot. */
 class TrustedLeaderTest {
     @Test
-    void onlyALeaderThatAMajorityAgreesWithOrTheOnlyOtherVoterThatNothingSpeaksAgainst() {
+    void trustsLeaderConfirmedByMajorityOrOnlyOtherVoter() {
         assertThat(Rebuild.isTrusted(Verdict.SOUND, 3)).isTrue();
         assertThat(Rebuild.isTrusted(Verdict.UNKNOWN, 3)).isFalse();
         assertThat(Rebuild.isTrusted(Verdict.UNKNOWN, 2)).isTrue();

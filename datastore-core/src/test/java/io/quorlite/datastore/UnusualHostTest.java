@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Programs with a store in them, in JVMs that are started as some hosts start them. */
+/** Tests an embedding application in JVMs with unusual options or locales. */
 @Timeout(120)
 @RealTime
 @Full
@@ -25,7 +25,7 @@ class UnusualHostTest {
     @TempDir
     Path temporary;
 
-    /** Opens a store in {@code data}, in the working directory, and writes to it. */
+    /** An application that opens a store in {@code ./data} and writes a key. */
     static final class Program {
         private Program() {}
 
@@ -40,9 +40,12 @@ class UnusualHostTest {
         }
     }
 
-    /** JDKs warn of its use, and are to deny it; where that cannot be asked for yet, the class is not there at all. */
+    /**
+     * Recent JDKs warn about {@code sun.misc.Unsafe} and will deny it. On a JDK without the deny option, the test
+     * removes its module.
+     */
     @Test
-    void nothingNeedsMemoryAccessByUnsafe() throws Exception {
+    void worksWithoutUnsafeMemoryAccess() throws Exception {
         String denied = Runtime.version().feature() < 24
                 ? "--limit-modules=java.sql,java.naming,java.management"
                 : "--sun-misc-unsafe-memory-access=deny";
@@ -51,14 +54,14 @@ class UnusualHostTest {
     }
 
     @Test
-    void aDirectoryThatTheLocaleHasNoCharactersForIsRefused() throws Exception {
-        String folder = "$(printf 'donn\\303\\251es')"; // a shell makes it, whatever the locale of this JVM
+    void rejectsDirectoryNameThatLocaleCannotEncode() throws Exception {
+        String folder = "$(printf 'donn\\303\\251es')"; // the shell creates the name, regardless of this JVM's locale
 
         assertThat(program(folder, "C")).contains("refused: ", "such as LC_ALL=C.UTF-8");
         assertThat(program(folder, "C.UTF-8")).contains("has written");
     }
 
-    /** What it says in {@code folder}, on either output. */
+    /** Runs the application in {@code folder} and returns its combined stdout and stderr. */
     private String program(String folder, String locale, String... options) throws Exception {
         Path output = temporary.resolve("output");
         List<String> command = new ArrayList<>(

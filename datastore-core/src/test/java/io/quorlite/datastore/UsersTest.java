@@ -35,7 +35,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What users may of a store's data, on two members that share a log. */
+/** Tests authentication and permissions on two members that share an in-memory log. */
 class UsersTest {
     private static final Bytes MINE = Bytes.utf8("alice/1");
     private static final Bytes OTHERS = Bytes.utf8("bob/1");
@@ -96,7 +96,7 @@ class UsersTest {
     }
 
     @Test
-    void eachHasItsOwnKeysAndTheHostAll() throws Exception {
+    void userAccessesOnlyOwnKeysAndHostAccessesAll() throws Exception {
         get(alice.put(Op.Put.of(MINE, Bytes.utf8("1"))));
         assertThat(get(alice.range(Op.Range.of(MY_KEYS), ReadLevel.LINEARIZABLE))
                         .kvs())
@@ -115,7 +115,7 @@ class UsersTest {
     }
 
     @Test
-    void aTransactionNeedsTheRightsForAllThatIsInIt() throws Exception {
+    void transactionNeedsPermissionForEveryOperationAndCompare() throws Exception {
         Op mine = Op.Put.of(MINE, Bytes.utf8("1"));
         Op read = Op.Range.of(KeyRange.single(OTHERS));
         Compare compare = Compare.modRevision(OTHERS, 0);
@@ -126,12 +126,12 @@ class UsersTest {
         Txn inner = new Txn(List.of(), List.of(), List.of(Op.Put.of(OTHERS, MINE)));
         denied(alice.txn(new Txn(List.of(), List.of(mine, new Op.Nested(inner)), List.of()), ReadLevel.LINEARIZABLE));
         denied(alice.txn(Txn.of(read), ReadLevel.SERIALIZABLE));
-        assertThat(store.revision()).isEqualTo(3); // of the first alone
+        assertThat(store.revision()).isEqualTo(3); // only the first transaction wrote
     }
 
-    /** Who may end a lease can delete what hangs on it. */
+    /** Revoking a lease deletes its attached keys, so it needs permission for all of them. */
     @Test
-    void aLeaseIsForWhoMayWriteAllItsKeys() throws Exception {
+    void leaseOperationsNeedPermissionForAllAttachedKeys() throws Exception {
         long own = get(alice.grantLease(7, 600)).id();
         get(alice.put(Op.Put.of(MINE, MINE, own)));
         get(alice.keepLeaseAlive(own));
@@ -147,7 +147,7 @@ class UsersTest {
     }
 
     @Test
-    void aTokenIsKnownOnEveryMemberUntilThePasswordIsAnother() throws Exception {
+    void tokenIsValidOnEveryMemberUntilPasswordChanges() throws Exception {
         String token = get(store.logins()
                 .begin("alice", get(store.logins().credentials("alice")).revision()));
 
@@ -161,7 +161,7 @@ class UsersTest {
     }
 
     @Test
-    void usersAreRootsAffairButForTheirOwn() throws Exception {
+    void onlyRootAdministersUsersButUserReadsOwnRoles() throws Exception {
         denied(alice.accounts().change(AuthChange.grantRole("alice", "root")));
         denied(alice.accounts().all());
         assertThat(get(alice.accounts().rolesOf("alice"))).containsExactly("alice");
@@ -173,9 +173,8 @@ class UsersTest {
         get(alice.accounts().all());
     }
 
-    /** Changes at the same moment follow each other; none is lost. */
     @Test
-    void changesAtTheSameMomentAllHappen() throws Exception {
+    void appliesAllConcurrentUserChanges() throws Exception {
         List<CompletableFuture<Void>> changes = IntStream.range(0, 50)
                 .mapToObj(number -> "user" + number)
                 .map(name -> other.client(Caller.HOST).accounts().change(AuthChange.addUser(name, null)))
@@ -189,7 +188,7 @@ class UsersTest {
                 .contains("alice", "root", "user0", "user49");
     }
 
-    /** What a watch's client hears of denials, as {@code id: kind}, and of events, as their keys. */
+    /** A watch sink that records denials as {@code id: kind} and events as their keys. */
     private static final class Heard implements io.quorlite.watch.WatchSink {
         final BlockingQueue<String> said = new LinkedBlockingQueue<>();
 
@@ -222,7 +221,7 @@ class UsersTest {
     }
 
     @Test
-    void aWatchEndsWithTheRightToItsKeysAndHearsNothingOfLater() throws Exception {
+    void revokingPermissionCancelsWatchBeforeLaterEvents() throws Exception {
         Heard heard = new Heard();
         try (WatchStream watch = alice.watch(heard)) {
             watch.create(WatchRequest.of(KeyRange.all(), 0));
@@ -239,13 +238,13 @@ class UsersTest {
             assertThat(heard.next()).isEqualTo("0: PERMISSION_DENIED");
             assertThat(heard.next()).isEqualTo("alice/1");
 
-            change(AuthChange.changePassword("alice", "new")); // its client can show that one, and go on
+            change(AuthChange.changePassword("alice", "new")); // the client can reauthenticate and resume
             assertThat(heard.next()).isEqualTo("over: AUTH_OLD_REVISION");
         }
     }
 
     @Test
-    void whoWatchedAsNobodyHasToSayWhoItIs() throws Exception {
+    void enablingAuthenticationClosesAnonymousWatch() throws Exception {
         change(AuthChange.disable());
         Heard heard = new Heard();
         try (WatchStream watch = store.client(Caller.NOBODY).watch(heard)) {
@@ -260,7 +259,7 @@ class UsersTest {
     }
 
     @Test
-    void aRestartChangesNothing() throws Exception {
+    void permissionsSurviveRestart() throws Exception {
         other.close();
         other = open(2);
 
@@ -269,7 +268,7 @@ class UsersTest {
     }
 
     @Test
-    void aBackupBringsItsUsers() throws Exception {
+    void restoreIncludesUsers() throws Exception {
         Path backup = temp.resolve("backup");
         store.backup(backup);
         DatastoreConfig config = DatastoreConfig.inDirectory(temp.resolve("restored"));

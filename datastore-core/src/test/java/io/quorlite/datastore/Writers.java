@@ -9,12 +9,12 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Clients that write one new key after the other, each time to the next running member. */
+/** Background clients that continuously write new keys, round-robin across the running members. */
 @SafetyVerdict
 final class Writers {
     private final TestCluster cluster;
     private final List<Thread> threads = new ArrayList<>();
-    private final List<String> acknowledged = new ArrayList<>(); // guarded by this, as is the next
+    private final List<String> acknowledged = new ArrayList<>(); // acknowledged and refused are guarded by this
     private final List<String> refused = new ArrayList<>();
     private volatile boolean stopped;
 
@@ -34,7 +34,7 @@ final class Writers {
         TestCluster.await(count + " more writes", () -> acknowledged().size() >= before + count);
     }
 
-    /** Ends the clients; returns the keys whose writes were acknowledged. */
+    /** Stops the clients and returns the keys whose writes were acknowledged. */
     List<String> stop() throws InterruptedException {
         stopped = true;
         for (Thread thread : threads) {
@@ -43,7 +43,7 @@ final class Writers {
         return acknowledged();
     }
 
-    /** Keys whose writes were refused, which says that they never happened and never will. */
+    /** Returns the keys whose writes definitely failed, and so must never appear. */
     synchronized List<String> refused() {
         return List.copyOf(refused);
     }

@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** Two members that share their records. */
+/** Tests alarms with two members that share their system records. */
 class AlarmsTest {
     private final MemoryGroup group = new MemoryGroup(LongStream.rangeClosed(1, 2)
             .mapToObj(id -> new Member(id, "n" + id, new PeerAddress("127.0.0.1", (int) id), false))
@@ -31,7 +31,7 @@ class AlarmsTest {
     }
 
     @Test
-    void whatAMemberFindsIsKnownToAllAsLongAsItIsSo() {
+    void detectedAlarmIsVisibleToAllWhileItsCauseLasts() {
         found = Set.of(Type.NOSPACE);
         assertThat(one.all()).containsExactly(new Alarm(1, Type.NOSPACE));
         one.tick();
@@ -48,7 +48,7 @@ class AlarmsTest {
     }
 
     @Test
-    void whatWasRaisedHoldsForAllUntilItIsCleared() {
+    void raisedAlarmAppliesToAllUntilCleared() {
         assertThat(one.raise(new Alarm(2, Type.CORRUPT)).join()).isTrue();
         two.changed();
         assertThat(two.isRaised(Type.CORRUPT)).isTrue();
@@ -63,7 +63,7 @@ class AlarmsTest {
     }
 
     @Test
-    void thereAreNoMoreThanSoMany() {
+    void limitsNumberOfRaisedAlarms() {
         for (int id = 0; id < Alarms.RAISED_MAX; id++) {
             assertThat(one.raise(new Alarm(id, Type.NOSPACE)).join()).isTrue();
         }
@@ -73,7 +73,7 @@ class AlarmsTest {
     }
 
     @Test
-    void aDifferenceIsClearedByWhoeverFindsItGoneAndWhatAPersonRaisedIsNot() {
+    void clearDifferenceKeepsAlarmRaisedByOperator() {
         assertThat(one.raiseDifference(2, 512).join()).isTrue();
         two.changed();
         assertThat(two.isRaised(Type.CORRUPT)).isTrue();
@@ -91,7 +91,7 @@ class AlarmsTest {
     }
 
     @Test
-    void endsWithItsMember() {
+    void cleansUpAlarmsOfRemovedMember() {
         found = Set.of(Type.NOSPACE);
         one.tick();
         one.raise(new Alarm(1, Type.CORRUPT));

@@ -15,7 +15,7 @@ import org.assertj.core.groups.Tuple;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A group of one, which reaches everybody at once. */
+/** Tests expected members with a single-node in-memory group that can connect to any member immediately. */
 class ExpectedMembersTest {
     private static final PeerAddress THERE = new PeerAddress("10.0.0.2", 2380);
 
@@ -41,7 +41,7 @@ class ExpectedMembersTest {
     }
 
     @Test
-    void aVoterLearnsFirstAndIsForgottenOnceItVotes() {
+    void addsVoterAsLearnerThenPromotesAndDropsItFromList() {
         expect(new ExpectedMember(2, THERE, false));
 
         expected.tick();
@@ -56,7 +56,7 @@ class ExpectedMembersTest {
     }
 
     @Test
-    void oneThatFallsSilentAsALearnerKeepsNobodyElseWaiting() {
+    void unreachableLearnerDoesNotBlockOtherMembers() {
         expect(new ExpectedMember(2, THERE, false));
         expected.tick();
         expect(new ExpectedMember(3, new PeerAddress("10.0.0.3", 2380), false));
@@ -69,7 +69,7 @@ class ExpectedMembersTest {
     }
 
     @Test
-    void aLearnerStaysOneAlsoWhereVotesAreGivenByAPlan() {
+    void learnerStaysLearnerUnderAutomaticRoles() {
         automaticRoles = true;
         expect(new ExpectedMember(2, THERE, true));
 
@@ -82,7 +82,7 @@ class ExpectedMembersTest {
     }
 
     @Test
-    void whoeverComesAtItsAddressTakesItsPlace() {
+    void dropsExpectedMemberIfAnotherJoinsAtItsAddress() {
         expect(new ExpectedMember(2, THERE, false));
         leader.changeMember(new MemberChange.AddLearner(new Member(3, "n3", THERE, true)))
                 .join();
@@ -94,7 +94,7 @@ class ExpectedMembersTest {
     }
 
     @Test
-    void ofTwoWhoChangeItAtTheSameTimeOneLooksAgain() {
+    void replaceFailsAfterConcurrentChange() {
         ExpectedMembers.Known before = ExpectedMembers.in(records);
         expect(new ExpectedMember(2, THERE, false));
 
@@ -103,7 +103,7 @@ class ExpectedMembersTest {
     }
 
     @Test
-    void aLineThatCannotBeReadSaysNothing() {
+    void ignoresMalformedLines() {
         records.commit(SystemTxn.put("members/expected", Bytes.utf8("x\n2 nowhere voter\n2 10.0.0.2:2380 voter")));
 
         assertThat(ExpectedMembers.in(records).members()).containsExactly(new ExpectedMember(2, THERE, false));

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Applies entries by counting them. Not thread-safe. */
+/** A replica that only tracks the applied index. Not thread-safe. */
 public class IdleReplica implements Replica {
     private long appliedIndex;
 

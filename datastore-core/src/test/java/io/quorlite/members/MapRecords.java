@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Records without a log: each change happens at once. Not thread-safe. */
+/** In-memory system records without a log: each change applies immediately. Not thread-safe. */
 public final class MapRecords implements ClusterRecords {
     private final SystemTable table = SystemTable.of(List.of());
 

@@ -25,7 +25,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * A leader's keeper over a group of five in memory, in one thread and with a clock of its own: 1 to 3 vote, 1 leads.
+ * Tests a leader's role keeper on five in-memory members, in one thread with a fake clock. Members 1 to 3 are voters; 1
+ * is the leader.
  */
 class RoleKeeperTest {
     private static final RoleTargets THREE_AND_ONE = new RoleTargets(3, 1);
@@ -53,7 +54,7 @@ class RoleKeeperTest {
     private final MapRecords records = new MapRecords();
     private final MemberRecords attributes = new MemberRecords(records);
     private long nowMillis;
-    private boolean unrelated; // to a member are the failures of its change
+    private boolean unrelated; // whether failures count as unrelated to the member
     private RoleKeeper keeper;
 
     @BeforeEach
@@ -99,7 +100,7 @@ class RoleKeeperTest {
         running.remove(id);
     }
 
-    /** Time goes by in the timer's steps. */
+    /** Advances the clock tick by tick and runs the tasks that are due. */
     private void pass(long millis) {
         for (long end = nowMillis + millis; nowMillis < end; ) {
             nowMillis += RoleKeeper.TICK_MILLIS;
@@ -124,7 +125,7 @@ class RoleKeeperTest {
     }
 
     @Test
-    void replacesAVoterThatGoesSilentAndTakesItBackWithoutAVote() {
+    void replacesUnreachableVoterAndKeepsItAsSpareOnReturn() {
         kill(2);
         pass(5_000);
         assertThat(roles()).isEqualTo("1 VOTER, 2 SPARE, 3 VOTER, 4 VOTER, 5 STANDBY");
@@ -135,7 +136,7 @@ class RoleKeeperTest {
     }
 
     @Test
-    void toleratesAPause() {
+    void toleratesPauseUpToOfflineTimeout() {
         group.report(new MemberProgress(2, group.lastIndex(), RoleView.OFFLINE_MILLIS_MIN, false));
         pass(5_000);
         assertThat(roles()).startsWith("1 VOTER, 2 VOTER, 3 VOTER, 4 STANDBY");
@@ -146,7 +147,7 @@ class RoleKeeperTest {
     }
 
     @Test
-    void hearsEverybodyOutBeforeItJudgesAsANewLeader() {
+    void newLeaderWaitsForOfflineTimeoutBeforeReplacingVoter() {
         kill(2);
         keeper.demote();
         pass(5_000);
@@ -160,7 +161,7 @@ class RoleKeeperTest {
     }
 
     @Test
-    void goesOnToTheNextCandidateWhereOneCannotBePromoted() {
+    void triesNextCandidateIfPromotionFails() {
         group.refuseChangesOf(4);
         kill(2);
 
@@ -170,7 +171,7 @@ class RoleKeeperTest {
     }
 
     @Test
-    void passesNobodyOverForAFailureThatIsNoneOfTheCandidates() {
+    void doesNotSkipCandidateAfterUnrelatedFailure() {
         unrelated = true;
         group.refuseChangesOf(4);
         kill(2);
@@ -184,7 +185,7 @@ class RoleKeeperTest {
     }
 
     @Test
-    void triesAgainLaterAndLater() {
+    void retriesFailedPromotionWithBackoff() {
         attributes(5, known -> withWish(known, Role.SPARE));
         group.refuseChangesOf(4);
         kill(2);
@@ -198,7 +199,7 @@ class RoleKeeperTest {
     }
 
     @Test
-    void promotesNobodyWhoIsStillSentTheDatabaseOrLags() {
+    void doesNotPromoteMemberThatLagsOrIsReceivingSnapshot() {
         group.report(new MemberProgress(4, group.lastIndex(), 0, true));
         group.report(new MemberProgress(5, group.lastIndex() - RoleView.CAUGHT_UP_LAG_ENTRIES - 1, 0, false));
         kill(2);
@@ -211,7 +212,7 @@ class RoleKeeperTest {
     }
 
     @Test
-    void saysThatANewcomerHasArrivedWhenItHasItsRole() {
+    void clearsJoiningFlagOnceMemberHasItsRole() {
         kill(5);
         kill(2);
         attributes(4, known -> new MemberAttributes("", 0, Role.SPARE, null, true, false, false));
@@ -226,7 +227,7 @@ class RoleKeeperTest {
     }
 
     @Test
-    void aNewcomerThatLacksFewEntriesButHasNoneHasNotArrived() {
+    void joiningMemberMustReachIndexAtWhichItWasAdded() {
         write(3);
         attributes(5, known -> new MemberAttributes("", 0, Role.SPARE, null, true, false, false));
         group.report(new MemberProgress(5, 0, 0, false));
@@ -238,7 +239,7 @@ class RoleKeeperTest {
         assertThat(attributes.of(5).joining()).isTrue();
 
         long whenItWasAdded = group.lastIndex();
-        write(3); // who is new need not outrun those who write
+        write(3); // the joining member need not catch up with later writes
         group.report(new MemberProgress(5, whenItWasAdded, 0, false));
         pass(RoleKeeper.TICK_MILLIS);
         assertThat(attributes.of(5).joining()).isFalse();
@@ -251,7 +252,7 @@ class RoleKeeperTest {
     }
 
     @Test
-    void handsLeadershipOnWhereItsOwnMemberDrains() {
+    void drainingLeaderTransfersLeadership() {
         attributes(1, known -> new MemberAttributes("", 0, Role.SPARE, null, false, true, false));
 
         pass(1_000);
@@ -260,7 +261,7 @@ class RoleKeeperTest {
     }
 
     @Test
-    void takesTheVoteOfOneThatStops() {
+    void demotesStoppingVoter() {
         attributes(3, known -> known.stopping(true));
 
         pass(2_000);
@@ -303,7 +304,7 @@ class RoleKeeperTest {
     }
 
     @Test
-    void theRecordedTargetsGoBeforeTheConfiguredOnes() {
+    void recordedTargetsOverrideConfiguredOnes() {
         records.commit(SystemTxn.put(RoleTargets.RECORD_NAME, new RoleTargets(5, 0).encode()));
 
         pass(2_000);
@@ -314,7 +315,7 @@ class RoleKeeperTest {
     }
 
     @Test
-    void leavesRolesAloneWithoutTargetsAndWithoutLeadership() {
+    void changesNoRolesWithoutTargetsOrLeadership() {
         kill(2);
         keeper.demote();
         pass(10_000);

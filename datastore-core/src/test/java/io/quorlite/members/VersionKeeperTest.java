@@ -24,7 +24,7 @@ import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** Three members of which some are of the release that wrote nothing of versions, in one thread and with a clock of its own. */
+/** Tests version handling on three members, some of which run release 0.1, in one thread with a fake clock. */
 class VersionKeeperTest {
     private static final Duration PATIENCE = Duration.ofSeconds(5);
 
@@ -39,7 +39,7 @@ class VersionKeeperTest {
     private long nowMillis;
     private long drawn;
 
-    /** Of this release. */
+    /** Starts a member that runs this release. */
     private ClusterVersion start(long id) {
         return start(id, Release.FIRST);
     }
@@ -61,7 +61,7 @@ class VersionKeeperTest {
         return version;
     }
 
-    /** One that knows nothing of versions. */
+    /** Starts a member that behaves like release 0.1, which reports no version. */
     private MemoryReplication older(long id) {
         MemoryReplication before = running.remove(id);
         if (before != null) {
@@ -90,7 +90,7 @@ class VersionKeeperTest {
     }
 
     @Test
-    void aClusterThatBeginsHasThisVersionOnceAllHaveSaidThatTheyRunIt() {
+    void newClusterGetsCurrentVersionOnceAllMembersReportIt() {
         founding.addAll(List.of(1L, 2L, 3L));
         ClusterVersion version = start(1);
         CompletableFuture<Boolean> reached = version.reaches(0, 2);
@@ -111,7 +111,7 @@ class VersionKeeperTest {
     }
 
     @Test
-    void aClusterThatBeginsWithAnOlderMemberIsUpgradedLikeOthers() {
+    void newClusterWithRelease01MemberStaysAtFirstVersion() {
         founding.addAll(List.of(1L, 2L));
         ClusterVersion version = start(1);
         start(2);
@@ -144,9 +144,9 @@ class VersionKeeperTest {
         assertThat(founding).isEmpty();
     }
 
-    /** The others come so soon that there is no record yet, and one of them may lead by now. */
+    /** The other members join before the version record exists, and one of them may already be the leader. */
     @Test
-    void whoBeganAloneTellsTheOthersTheVersionThatItHadFromTheBeginning() {
+    void soleFounderRecordsItsVersionEvenAsFollower() {
         ClusterVersion other = start(1);
         start(2);
         founding.add(3L);
@@ -159,7 +159,7 @@ class VersionKeeperTest {
     }
 
     @Test
-    void theVersionIsRaisedWhenAllRunItAndWhoWentBackMeanwhileDoesNot() {
+    void raisesVersionOnlyIfAllMembersCurrentlyRunThisRelease() {
         ClusterVersion version = start(1);
         List<Release> heard = new ArrayList<>();
         version.listen(() -> heard.add(version.current()));
@@ -167,7 +167,7 @@ class VersionKeeperTest {
         start(3);
         pass(Duration.ofSeconds(1));
         assertThat(version.of(3)).contains(Release.THIS);
-        keepers.remove(3L); // and goes on as an older program, its record still there
+        keepers.remove(3L); // simulates a downgrade; the member's report remains
 
         CompletableFuture<Void> early = keeper(2).raise(PATIENCE);
         pass(PATIENCE.plusSeconds(1));
@@ -186,7 +186,7 @@ class VersionKeeperTest {
     }
 
     @Test
-    void whoAsksWhileAnotherDoesIsAnsweredToo() {
+    void concurrentRaisesBothSucceed() {
         start(1);
         start(2);
         start(3);
@@ -199,7 +199,7 @@ class VersionKeeperTest {
     }
 
     @Test
-    void whoAsksIsAnsweredInTimeAlsoWithoutALeaderAndWhereTheStoreCloses() {
+    void raiseFailsInTimeWithoutLeaderOrOnStop() {
         start(1);
         start(2);
         older(3);
@@ -215,7 +215,7 @@ class VersionKeeperTest {
     }
 
     @Test
-    void whoWaitsHearsOfTheVersionAsSoonAsTheRecordsSayIt() {
+    void reachesCompletesAsSoonAsRecordHasVersion() {
         ClusterVersion version = start(1);
         records.commit(SystemTxn.put("version/cluster", Bytes.utf8("0.2"))).join();
 
@@ -223,7 +223,7 @@ class VersionKeeperTest {
     }
 
     @Test
-    void nothingIsLeftOfAMemberThatWasRemoved() {
+    void cleansUpVersionReportOfRemovedMember() {
         start(1);
         pass(Duration.ofSeconds(1));
 
@@ -232,7 +232,7 @@ class VersionKeeperTest {
     }
 
     @Test
-    void neighboursGoTogetherAndNobodyElse() throws Exception {
+    void onlySameOrNextReleaseIsCompatibleWithCluster() throws Exception {
         Release previous = new Release(0, 2);
         Release next = new Release(0, 4);
         assertThat(Release.FIRST.obstacle(Release.FIRST)).isNull();
@@ -249,7 +249,7 @@ class VersionKeeperTest {
     }
 
     @Test
-    void thisReleaseIsTheOneOfThePoms() throws Exception {
+    void currentReleaseMatchesPomVersion() throws Exception {
         String pom = Files.readString(Path.of(System.getProperty("basedir", "."), "pom.xml"));
         Matcher version = Pattern.compile("<version>([^<]+)</version>").matcher(pom);
         assertThat(version.find()).isTrue();

@@ -14,13 +14,13 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log that the {@link MemoryReplication}s of one group share. An entry is committed the moment it is appended.
+ * The log shared by the {@link MemoryReplication}s of one group. An entry is committed as soon as it is appended.
  *
- * <p>The first member that starts leads; tests move leadership with {@link #elect} and take it away with
- * {@link #depose}. With direct executors ({@code Runnable::run}) everything happens in the calling thread, in one
- * order, whatever the machine.
+ * <p>The first member to start becomes the leader; tests change the leader with {@link #elect} and remove it with
+ * {@link #depose}. With direct executors ({@code Runnable::run}), everything runs on the calling thread in a
+ * deterministic order.
  *
- * <p>Thread-safe: one lock guards the log and the order in which members are told; members are run outside it.
+ * <p>Thread-safe: one lock guards the log and the order of notifications. Replicas are called outside the lock.
  */
 public final class MemoryGroup {
     private final List<CommittedEntry> log = new ArrayList<>();
@@ -37,12 +37,12 @@ public final class MemoryGroup {
         members.forEach(m -> this.members.put(m.id(), m));
     }
 
-    /** A member of this group that applies on {@code executor}; it takes part once it is started. */
+    /** Creates a member that applies entries on {@code executor}. It joins the group when it is started. */
     public MemoryReplication member(long memberId, Executor executor) {
         return new MemoryReplication(this, memberId, executor, () -> {});
     }
 
-    /** A member of this group with an apply thread of its own. */
+    /** Creates a member with its own apply thread. */
     public MemoryReplication member(long memberId) {
         return MemoryReplication.withApplyThread(this, memberId);
     }
@@ -67,7 +67,7 @@ public final class MemoryGroup {
         told.forEach(MemoryReplication::drain);
     }
 
-    /** Takes leadership away: the group has no leader until {@link #elect}. */
+    /** Deposes the leader. The group has no leader until {@link #elect}. */
     public void depose() {
         List<MemoryReplication> told;
         synchronized (this) {
@@ -79,12 +79,12 @@ public final class MemoryGroup {
         told.forEach(MemoryReplication::drain);
     }
 
-    /** The number of entries this log has held, from index 1. */
+    /** Returns the index of the last entry. */
     public synchronized long lastIndex() {
         return Math.max(0, baseIndex) + log.size();
     }
 
-    /** The term of the newest leader. */
+    /** Returns the term of the latest leader. */
     public synchronized long term() {
         return term;
     }
@@ -101,17 +101,20 @@ public final class MemoryGroup {
         return List.copyOf(formerMembers);
     }
 
-    /** Has the leader see this of a member from now on, whatever it does. */
+    /** Overrides the progress that the leader reports for a member. */
     public synchronized void report(MemberProgress progress) {
         reported.put(progress.memberId(), progress);
     }
 
-    /** Has changes of this member refused from now on; 0 for nobody's. */
+    /** Makes promotions and demotions of this member fail from now on; 0 allows all again. */
     public synchronized void refuseChangesOf(long memberId) {
         unchangeable = memberId;
     }
 
-    /** Who runs has everything; who does not was never heard; unless something else was reported. */
+    /**
+     * Returns each member's progress. Unless overridden, a running member is fully caught up and a stopped one has
+     * never responded.
+     */
     synchronized List<MemberProgress> progress() {
         return members.keySet().stream()
                 .map(id -> reported.getOrDefault(id, actual(id)))
@@ -124,7 +127,7 @@ public final class MemoryGroup {
                 : new MemberProgress(memberId, 0, Long.MAX_VALUE, false);
     }
 
-    /** A voter that runs and is not {@code memberId}; 0 for none. */
+    /** Returns the id of a running voter other than {@code memberId}, or 0 if there is none. */
     synchronized long otherVoter(long memberId) {
         return members.values().stream()
                 .filter(m -> !m.learner() && m.id() != memberId && running.containsKey(m.id()))
@@ -142,7 +145,7 @@ public final class MemoryGroup {
         boolean first;
         synchronized (this) {
             if (baseIndex < 0) {
-                baseIndex = appliedIndex; // a state from an earlier run: this log goes on where it ends
+                baseIndex = appliedIndex; // continue where the state of an earlier run ends
                 term = started.appliedTerm();
             } else if (appliedIndex < baseIndex || appliedIndex > lastIndex()) {
                 throw new IllegalStateException("member " + member.memberId() + " has applied " + appliedIndex
@@ -192,7 +195,7 @@ public final class MemoryGroup {
         }
     }
 
-    /** Appends an entry if {@code expectedTerm} is still the term and has a leader. */
+    /** Appends an entry, or throws if there is no leader or the term is no longer {@code expectedTerm}. */
     void append(byte[] data, long expectedTerm) throws ReplicationException {
         List<MemoryReplication> told;
         synchronized (this) {

@@ -23,18 +23,20 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member of a {@link MemoryGroup}: the replication port without disk, network or clock. Thread-safe.
+ * A member of a {@link MemoryGroup}: an implementation of {@link Replication} without disk, network or clock.
+ * Thread-safe.
  *
- * <p>What a member is told (entries, leadership, members) lies in one mailbox in the group's order. Whoever adds to it
- * makes the member's executor empty it; one run at a time, so the replica is called as from one thread also with a
- * direct executor, and a replica that proposes from within {@code apply} is served by the run that is already going.
+ * <p>Entries and notifications (leadership, membership) are queued in one mailbox in the group's order, and the
+ * member's executor drains it. Only one drain runs at a time, so the replica is never called concurrently or
+ * reentrantly, even with a direct executor. An entry proposed from within {@code apply} is delivered by the drain in
+ * progress.
  */
 public final class MemoryReplication implements Replication {
     private static final int BATCH_ENTRIES_MAX = 1_000;
     private static final int WAITING_MAX = 100_000;
     private static final int ENTRY_BYTES_MAX = 8 << 20;
 
-    /** Something to tell the replica other than an entry. */
+    /** A notification for the replica other than an entry. */
     interface Notice {
         void tell(Replica replica);
     }
@@ -55,12 +57,15 @@ public final class MemoryReplication implements Replication {
         this.closeExecutor = closeExecutor;
     }
 
-    /** A group of one that applies on a thread of its own. */
+    /** Creates a single-member group with its own apply thread. */
     public static MemoryReplication single() {
         return singleGroup().member(1);
     }
 
-    /** A group of one that applies on {@code executor}, {@code Runnable::run} for the proposing thread itself. */
+    /**
+     * Creates a single-member group that applies on {@code executor}; pass {@code Runnable::run} to apply on the
+     * proposing thread.
+     */
     public static MemoryReplication single(Executor executor) {
         return singleGroup().member(1, executor);
     }
@@ -102,7 +107,7 @@ public final class MemoryReplication implements Replication {
                 throw new ReplicationException(Kind.OVERLOADED, WAITING_MAX + " entries wait to be applied");
             }
             long term = group.term();
-            listener.sent(term); // before the entry can be applied, which another thread may do at once
+            listener.sent(term); // before appending, as another thread may apply the entry immediately
             group.append(entry, term);
         } catch (ReplicationException e) {
             listener.refused(e);
@@ -151,7 +156,7 @@ public final class MemoryReplication implements Replication {
         return stopped || replica == null || group.leaderId() != memberId ? List.of() : group.progress();
     }
 
-    /** Members of one process know each other. */
+    /** Returns true, because in-process members need no announcement. */
     @Override
     public boolean announce() {
         return true;
@@ -167,7 +172,7 @@ public final class MemoryReplication implements Replication {
         return group.formerMembers();
     }
 
-    /** Asks the replica to persist; this log has nothing to drop. */
+    /** Makes the replica persist its state. This log drops no entries. */
     @Override
     public CompletableFuture<Void> compactLog() {
         Replica started = replica;
@@ -231,7 +236,7 @@ public final class MemoryReplication implements Replication {
         return memberId;
     }
 
-    /** Adds an entry or a {@link Notice}; called in the group's order, under its lock. */
+    /** Queues an entry. Called under the group's lock, in log order. */
     void enqueue(CommittedEntry entry) {
         add(entry);
     }
@@ -240,7 +245,7 @@ public final class MemoryReplication implements Replication {
         add(notice);
     }
 
-    /** Has the mailbox emptied by the executor. */
+    /** Starts draining the mailbox on the executor, unless a drain is in progress. */
     void drain() {
         synchronized (mailbox) {
             if (draining || mailbox.isEmpty() || stopped) {
@@ -272,14 +277,14 @@ public final class MemoryReplication implements Replication {
             for (List<Object> batch = takeBatch(); !batch.isEmpty(); batch = takeBatch()) {
                 deliver(target, batch);
             }
-        } catch (Throwable t) { // whatever it was: the replica's state is unknown now
+        } catch (Throwable t) { // after any error the replica's state is unknown
             stopped = true;
-            group.stopped(this); // it may start again
+            group.stopped(this); // allows the member to be started again
             target.fatal(t);
         }
     }
 
-    /** The next notice alone, or the entries up to it. Clears {@code draining} when there is nothing. */
+    /** Takes either the next notice or the entries before it. Clears {@code draining} if the mailbox is empty. */
     private List<Object> takeBatch() {
         synchronized (mailbox) {
             List<Object> batch = new ArrayList<>();

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 
 class MemoryReplicationTest {
     @Test
-    void everyMemberIsToldTheSameInOneOrder() {
+    void deliversEventsToAllMembersInSameOrder() {
         MemoryGroup group = new MemoryGroup(List.of(member(1), member(2)));
         Transcript one = new Transcript();
         Transcript two = new Transcript();
@@ -65,7 +65,7 @@ class MemoryReplicationTest {
     }
 
     @Test
-    void refusesProposalsAndBarriersWithoutALeader() {
+    void rejectsProposalsAndBarriersWithoutLeader() {
         MemoryGroup group = new MemoryGroup(List.of(member(1)));
         MemoryReplication only = group.member(1, Runnable::run);
         only.start(new Transcript());
@@ -108,7 +108,7 @@ class MemoryReplicationTest {
     }
 
     @Test
-    void appliesOnAThreadOfItsOwnByDefault() throws Exception {
+    void appliesOnOwnThreadByDefault() throws Exception {
         try (MemoryReplication only = MemoryReplication.single()) {
             CountDownLatch applied = new CountDownLatch(1);
             List<String> threads = new ArrayList<>();
@@ -129,7 +129,7 @@ class MemoryReplicationTest {
     }
 
     @Test
-    void throwingReplicaIsToldOnceAndNeverAgain() {
+    void replicaThatThrowsGetsFatalAndNoFurtherEntries() {
         MemoryReplication only = MemoryReplication.single(Runnable::run);
         Transcript replica = new Transcript();
         replica.onEntry = e -> {
@@ -148,7 +148,7 @@ class MemoryReplicationTest {
     }
 
     @Test
-    void goesOnWhereTheStateOfAnEarlierRunEnds() {
+    void continuesFromAppliedIndexOfEarlierRun() {
         MemoryReplication only = MemoryReplication.single(Runnable::run);
         Transcript replica = new Transcript();
         replica.appliedIndex = 41;

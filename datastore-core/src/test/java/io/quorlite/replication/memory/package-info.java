@@ -1,6 +1,6 @@
 /**
- * A replicated log in memory: the second implementation of the replication port, for tests and simulation. It keeps
- * nothing, uses no network and no clock, and loses nothing while one of its members is up.
+ * An in-memory implementation of {@code Replication} for tests and simulation. It persists nothing, uses no network or
+ * clock, and loses no entry while one of its members is running.
  */
 @NullMarked
 package io.quorlite.replication.memory;
