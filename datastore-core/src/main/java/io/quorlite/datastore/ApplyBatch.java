@@ -88,7 +88,7 @@ final class ApplyBatch implements StoreState.Batch {
         store.commit(entry.index(), entry.term(), machine.stateHash(), () -> {
             counts.committed(System.nanoTime() - begunNanos);
             if (machine.publishAuth()) {
-                hub.rightsChanged(); // before the events, so that watchers who lost permission do not get them
+                hub.rightsChanged(); // before publishing, so that unauthorized watches get no events
             }
             events.publish(hub);
         });

@@ -44,7 +44,7 @@ import java.util.function.Supplier;
  * }
  * }</pre>
  *
- * <p>Thread-safe. Only {@link #open}, {@link #close} and methods documented as blocking block. Futures fail with a
+ * <p>Thread-safe. No method blocks except {@link #open}, {@link #close} and those that say so. Futures fail with a
  * {@link DatastoreException}. They complete on the store's threads, so dependent stages must not block.
  */
 public final class Datastore implements AutoCloseable {

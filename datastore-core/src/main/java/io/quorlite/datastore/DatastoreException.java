@@ -26,7 +26,7 @@ public final class DatastoreException extends RuntimeException {
         EMPTY_KEY,
         /** The transaction modifies the same key more than once. */
         DUPLICATE_KEY,
-        /** The transaction has too many compares, operations or key changes. */
+        /** The transaction has too many compares or operations. */
         TOO_MANY_OPERATIONS,
         /** The request, or its result, exceeds a size limit. */
         REQUEST_TOO_LARGE,
