@@ -8,17 +8,19 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What a backup is, as it says itself in its table {@code backup}.
+ * The metadata of a backup, as stored in its table {@code backup}. Immutable.
  *
- * @param clusterId of the cluster it was taken from; 0 where it was made of a snapshot of etcd
- * @param clusterName the token that members of it share
- * @param member the name of the one that made it
- * @param revision the newest main revision in it
- * @param compactRevision the revision that its history was compacted to, -1 if never
- * @param hash of the history up to {@code revision}: what etcd's HashKV says there on members compacted to the same one
- * @param version of the program that made it
- * @param databases the names of the SQL databases in it
- * @param leftOut those of others that the cluster had
+ * @param clusterId the ID of the source cluster; 0 if the backup was converted from an etcd snapshot
+ * @param clusterName the cluster token that the source cluster's members share
+ * @param member the name of the member that created the backup
+ * @param revision the newest main revision in the backup
+ * @param compactRevision the revision up to which the history was compacted; -1 if it never was
+ * @param hash the hash of the history up to {@code revision}, as HashKV returns it on members with the same compact
+ *     revision
+ * @param version the Quorlite version that created the backup
+ * @param created the creation time
+ * @param databases the names of the SQL databases in the backup
+ * @param leftOut the names of the cluster's SQL databases that are missing from the backup
  */
 public record Backup(
         long clusterId,
@@ -31,10 +33,15 @@ public record Backup(
         Instant created,
         List<String> databases,
         List<String> leftOut) {
-    /** Of the file as a whole; another means that this program cannot restore it. */
+    /**
+     * The format identifier of a backup without SQL databases. A backup with an unknown identifier cannot be restored.
+     */
     static final String FORMAT = "quorlite-backup 1";
 
-    /** The same with SQL databases in it, which a program that knows none would leave out. */
+    /**
+     * The format identifier of a backup with SQL databases. It differs so that an older version rejects the backup and
+     * does not silently drop them.
+     */
     static final String FORMAT_WITH_DATABASES = "quorlite-backup 2";
 
     private static final String DATABASES = "sql_databases";
@@ -45,7 +52,7 @@ public record Backup(
         leftOut = List.copyOf(leftOut);
     }
 
-    /** Without SQL databases. */
+    /** Creates the metadata of a backup without SQL databases. */
     public Backup(
             long clusterId,
             String clusterName,
@@ -58,7 +65,10 @@ public record Backup(
         this(clusterId, clusterName, member, revision, compactRevision, hash, version, created, List.of(), List.of());
     }
 
-    /** The same with these SQL databases, and without others. */
+    /**
+     * Returns a copy of this metadata that lists the SQL databases {@code names} as included and {@code without} as
+     * missing.
+     */
     Backup with(Collection<String> names, Collection<String> without) {
         return new Backup(
                 clusterId,
@@ -73,7 +83,9 @@ public record Backup(
                 List.copyOf(without));
     }
 
-    /** Made of a snapshot of etcd, which does not say of which cluster, and which member, it is. */
+    /**
+     * Returns whether the backup was converted from an etcd snapshot, which does not identify its cluster or member.
+     */
     public boolean isFromEtcd() {
         return clusterId == 0;
     }
@@ -90,7 +102,7 @@ public record Backup(
         about.put("version", version);
         about.put("created", created.toString());
         if (!databases.isEmpty()) {
-            about.put(DATABASES, String.join(" ", databases)); // their names have no blanks
+            about.put(DATABASES, String.join(" ", databases)); // database names contain no spaces
         }
         if (!leftOut.isEmpty()) {
             about.put(LEFT_OUT, String.join(" ", leftOut));
@@ -98,7 +110,11 @@ public record Backup(
         return about;
     }
 
-    /** @throws DamagedBackupException if that is no description, or one of a later format */
+    /**
+     * Parses the rows of the table {@code backup}.
+     *
+     * @throws DamagedBackupException if the metadata is missing or malformed, or has a newer format
+     */
     static Backup of(Map<String, String> about) throws DamagedBackupException {
         String format = about.get("format");
         if (format == null) {

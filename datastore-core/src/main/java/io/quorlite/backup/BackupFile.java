@@ -24,11 +24,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A backup as a file: a SQLite database with the clients' data, a table {@code backup} that says what it is, and a last
- * line that shows whether the file is whole. Its name means nothing. Stateless.
+ * Writes, verifies and restores backup files. A backup file is a SQLite database with the clients' data and a metadata
+ * table {@code backup}, followed by a line with a SHA-256 checksum. The file name has no significance. Stateless.
  */
 public final class BackupFile {
-    /** More than any cluster has written after the backup; as etcd recommends. */
+    /**
+     * The number of revisions that a restore skips, as etcd recommends. It exceeds what a cluster is expected to have
+     * written since the backup.
+     */
     public static final long REVISIONS_SKIPPED = 1_000_000_000;
 
     private static final Logger log = LoggerFactory.getLogger(BackupFile.class);
@@ -36,24 +39,31 @@ public final class BackupFile {
 
     private BackupFile() {}
 
-    /** @param sha256 over all but the file's last line, which says the same */
+    /**
+     * The result of verifying a backup.
+     *
+     * @param sha256 the hash of the file without its last line, which holds the same hash
+     */
     public record Verified(Backup backup, long bytes, String sha256) {}
 
     /**
-     * Makes a backup, readable for its owner alone. It is there under its name when it is whole and on the disk.
+     * Writes a backup with owner-only permissions. The file gets its final name only after it is complete and synced.
      *
-     * @param copy of a member's data, with its SQL databases behind the key-value store; it is used up
-     * @param backup what it is, SQL databases aside
-     * @param pace of the work
-     * @return what it is
-     * @throws FileAlreadyExistsException if there is something of that name
+     * @param copy a snapshot of a member's key-value store with the SQL databases appended; this method consumes it
+     * @param backup the metadata, without the list of SQL databases
+     * @param pace throttles the work
+     * @return the metadata, with the list of SQL databases
+     * @throws FileAlreadyExistsException if {@code file} exists
      */
     public static Backup write(Path copy, Path file, Backup backup, Pace pace) throws IOException {
         requireNew(file);
         return write(DatabaseFilesOfCopy.of(copy, pace), copy, file, backup, pace);
     }
 
-    /** The same where the SQL databases are files already, in {@code directory}: after an interruption it can be done again. */
+    /**
+     * Writes a backup from the key-value snapshot {@code copy} and the SQL database files in {@code directory}. Can be
+     * retried after an interruption.
+     */
     public static Backup write(Path copy, Path directory, Path file, Backup backup, Pace pace) throws IOException {
         requireNew(file);
         return write(DatabaseFilesOfCopy.in(directory, copy), copy, file, backup, pace);
@@ -81,23 +91,26 @@ public final class BackupFile {
         }
     }
 
-    /** Where a backup is until it is whole. */
+    /** Returns the temporary path that a backup has while it is being written. */
     public static Path unfinished(Path file) {
         return file.resolveSibling(file.getFileName() + UNFINISHED);
     }
 
-    /** Makes an empty file that is its owner's alone, in the place of what an interrupted attempt left. */
+    /** Creates an empty file with owner-only permissions, replacing any file left by an interrupted attempt. */
     public static void createPrivate(Path file) throws IOException {
         Files.deleteIfExists(file);
         Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
     }
 
-    /** Whether a file begins as a backup does, encrypted or not. */
+    /** Returns whether the file starts like a backup, encrypted or not. */
     public static boolean isLikely(Path file) throws IOException {
         return isDatabase(file) || EncryptedBackup.isOne(file);
     }
 
-    /** Whether a file begins as a database of this store, and so may be a backup, or have been one. */
+    /**
+     * Returns whether the file starts with the header of a Quorlite database. Such a file may be a backup, possibly a
+     * corrupt one.
+     */
     public static boolean isDatabase(Path file) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
             return StoreFile.isOne(in.readNBytes(StoreFile.HEAD_LENGTH));
@@ -105,9 +118,9 @@ public final class BackupFile {
     }
 
     /**
-     * What a file says that it is, at once, encrypted or not. That it is not cut off is looked at, and nothing else.
+     * Reads the metadata of a backup, encrypted or not. Fast: it checks only that the file is not truncated.
      *
-     * @throws DamagedBackupException if it is no backup, or cut off
+     * @throws DamagedBackupException if the file is not a backup, or is truncated
      */
     public static Backup read(Path file) throws IOException {
         if (EncryptedBackup.isOne(file)) {
@@ -118,15 +131,15 @@ public final class BackupFile {
     }
 
     /**
-     * Reads all of it: the file is as it was made, and each record in it is sound.
+     * Reads the whole backup and verifies the file's checksum and every record.
      *
-     * @throws DamagedBackupException if not
+     * @throws DamagedBackupException if the backup is corrupt
      */
     public static Verified verify(Path file) throws IOException {
         return verify(file, Pace.full());
     }
 
-    /** The same, at a pace. */
+    /** Verifies the checksum and every record of a backup, throttled by {@code pace}. */
     public static Verified verify(Path file, Pace pace) throws IOException {
         String hash = Seal.check(file, pace);
         Backup backup = described(file);
@@ -146,7 +159,8 @@ public final class BackupFile {
     }
 
     /**
-     * Returns the facts of a backup or an etcd snapshot. Takes time in proportion to the number of keys.
+     * Returns the properties that members check before they load a backup or an etcd snapshot. Takes time in proportion
+     * to the number of keys.
      *
      * @throws DamagedBackupException if the file is neither, or is truncated
      */
@@ -170,21 +184,21 @@ public final class BackupFile {
         }
     }
 
-    /** How many keys there are in a backup. Takes time with its size. */
+    /** Counts the keys in a backup. Takes time in proportion to its size. */
     public static long keys(Path file) throws IOException {
         return StoreFile.keys(file);
     }
 
     /**
-     * Makes the directory of a member that is the only one of a new cluster with the data of a backup. The member is
-     * then opened with the same settings, and others join it. Revisions continue as {@link RestoreRevision} chooses, with all before
-     * compacted: who watched the old cluster is told so, and reads everything again.
+     * Creates the data directory of a new single-node cluster from a backup. The member is then opened with the same
+     * settings, and other members can join it. {@link RestoreRevision} chooses the first revision. All earlier
+     * revisions are compacted, so watchers of the old cluster get a compaction error and relist.
      *
-     * @param file a backup, or a snapshot of etcd; stays as it is
-     * @param directory has no member's data in it; an interruption leaves one that no member opens
-     * @param settings without peers or invitation
-     * @param seen the newest revision that clients may have, as far as is known; 0 if nothing is
-     * @throws DamagedBackupException if the backup is damaged
+     * @param file a backup or an etcd snapshot; not modified
+     * @param directory must not contain a member's data; after an interruption, no member can open it
+     * @param settings must have no peers and no invitation
+     * @param seen the newest revision that clients are known to have seen; 0 if unknown
+     * @throws DamagedBackupException if the backup is corrupt
      */
     public static Verified restore(Path file, Path directory, MemberSettings settings, long seen) throws IOException {
         return restore(file, directory, settings, seen, 0);
@@ -200,7 +214,7 @@ public final class BackupFile {
         Verified[] verified = new Verified[1];
         try (StoppedDirectory made = StoppedDirectory.create(directory, settings, database -> {
             copy(file, database);
-            verified[0] = verify(database); // the copy, as that is what will be used
+            verified[0] = verify(database); // verify the copy, because that is the file the member will use
             Seal.remove(database);
             Backup backup = verified[0].backup();
             long revision =
@@ -224,7 +238,10 @@ public final class BackupFile {
         return revision + times * REVISIONS_SKIPPED;
     }
 
-    /** With permissions of its own: a backup may be one that nobody changes. */
+    /**
+     * Copies a backup, or converts an etcd snapshot, to {@code database}. Does not copy the permissions, because the
+     * backup may be read-only.
+     */
     private static void copy(Path file, Path database) throws IOException {
         DatabaseCopies.requireRoom(Files.size(file), database.resolveSibling(""));
         if (EtcdSnapshot.isOne(file)) {

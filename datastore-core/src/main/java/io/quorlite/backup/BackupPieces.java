@@ -11,8 +11,8 @@ import java.security.MessageDigest;
 import java.util.HexFormat;
 
 /**
- * Reads a backup's database piece by piece. The last one comes only if all were what the backup was made of, whatever
- * happened to the file since it was verified. Not thread-safe.
+ * Reads a backup's database in chunks. The last chunk is returned only if the SHA-256 of all chunks matches, which
+ * detects changes to the file since it was verified. Not thread-safe.
  */
 public final class BackupPieces implements Closeable {
     private final InputStream in;
@@ -22,8 +22,10 @@ public final class BackupPieces implements Closeable {
     private long left;
 
     /**
-     * @param bytes as {@link BackupFile#facts} says
-     * @param sha256 as {@link BackupFile#verify} says
+     * Opens a backup for reading.
+     *
+     * @param bytes the size from {@link BackupFile#facts}
+     * @param sha256 the hash from {@link BackupFile#verify}
      */
     public BackupPieces(Path file, long bytes, String sha256, int pieceBytes) throws IOException {
         this.in = new BufferedInputStream(Files.newInputStream(file));
@@ -36,7 +38,11 @@ public final class BackupPieces implements Closeable {
         return left > 0;
     }
 
-    /** @throws DamagedBackupException if the file is not what it was */
+    /**
+     * Returns the next chunk.
+     *
+     * @throws DamagedBackupException if the file has changed since it was verified
+     */
     public Bytes next() throws IOException {
         byte[] piece = in.readNBytes((int) Math.min(pieceBytes, left));
         digest.update(piece);

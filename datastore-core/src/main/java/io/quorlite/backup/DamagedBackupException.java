@@ -2,7 +2,7 @@ package io.quorlite.backup;
 
 import java.io.IOException;
 
-/** A file is no backup, or not as it was made. */
+/** Thrown if a file is not a backup, or is corrupt or truncated. */
 public final class DamagedBackupException extends IOException {
     private static final long serialVersionUID = 1;
 

@@ -20,21 +20,25 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The SQL databases of a member's copy on their way into a backup, a file each. */
+/** The SQL databases of a member's snapshot, one file each, while they are being added to a backup. */
 final class DatabaseFilesOfCopy implements Closeable {
     private final SortedMap<Long, String> names;
     private final SortedMap<Long, Path> files = new TreeMap<>();
     private final List<String> leftOut = new ArrayList<>();
     private final boolean passing;
 
-    /** @param passing whether the files are gone with this */
+    /**
+     * @param passing whether the files are temporary, so that {@link #close} deletes them
+     */
     private DatabaseFilesOfCopy(Path copy, boolean passing) {
         this.passing = passing;
         names = DatabaseBackup.names(StoreFile.records(copy));
         names.keySet().forEach(id -> files.put(id, DatabaseFiles.sibling(copy, ".sql-" + Long.toHexString(id))));
     }
 
-    /** Takes them from behind the key-value store's copy, which is alone in its file then. */
+    /**
+     * Extracts the SQL databases appended to the snapshot {@code copy}, and truncates that file to the key-value store.
+     */
     static DatabaseFilesOfCopy of(Path copy, Pace pace) throws IOException {
         DatabaseFilesOfCopy databases = new DatabaseFilesOfCopy(copy, true);
         boolean whole = false;
@@ -58,8 +62,9 @@ final class DatabaseFilesOfCopy implements Closeable {
     }
 
     /**
-     * The same where they are files already, in {@code directory}; they stay, as what is interrupted is done again. Without a directory
-     * none of those that the copy names are its own. One that had rows and has no file was lost, and is left out.
+     * Uses the SQL database files in {@code directory}. They are not deleted, so an interrupted backup can be retried.
+     * If the directory does not exist, the databases that the snapshot lists do not belong to it and are ignored. A
+     * database that had commits but has no file was lost, and is left out.
      */
     static DatabaseFilesOfCopy in(Path directory, Path copy) throws IOException {
         DatabaseFilesOfCopy databases = new DatabaseFilesOfCopy(copy, false);
@@ -103,12 +108,15 @@ final class DatabaseFilesOfCopy implements Closeable {
         return names.values();
     }
 
-    /** The names of those that the copy tells of and does not have. */
+    /** Returns the names of the databases that the snapshot lists but does not contain. */
     Collection<String> leftOut() {
         return leftOut;
     }
 
-    /** Frees them of their log. Returns how many rounds each has had, by id. */
+    /**
+     * Detaches each database from its cluster's Raft log. Returns the number of commit groups that each has applied, by
+     * database ID.
+     */
     SortedMap<Long, Long> detach() throws IOException {
         TreeMap<Long, Long> rounds = new TreeMap<>();
         for (Map.Entry<Long, Path> each : files.entrySet()) {
@@ -127,7 +135,7 @@ final class DatabaseFilesOfCopy implements Closeable {
                     writer.add(Long.toHexString(each.getKey()), content, pace::step);
                 }
                 if (passing) {
-                    Files.delete(each.getValue()); // its room may be needed for the next
+                    Files.delete(each.getValue()); // the next database may need the disk space
                 }
             }
             writer.finish();

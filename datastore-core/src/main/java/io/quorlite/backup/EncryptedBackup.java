@@ -16,17 +16,17 @@ import java.nio.file.StandardOpenOption;
 import java.util.Objects;
 
 /**
- * A backup that only who has its passphrase can read. It begins with lines of text that say what it is, see
- * {@link EncryptedHead}; then comes the backup in pieces, each encrypted and authenticated by itself, together with its
- * place, with whether it is the last, and with those lines. Stateless.
+ * Encrypts and decrypts backups with a passphrase. An encrypted backup starts with a plain-text header
+ * ({@link EncryptedHead}), followed by the backup in chunks. Each chunk is encrypted separately and authenticated
+ * together with its position, a last-chunk flag and the header. Stateless.
  */
 public final class EncryptedBackup {
-    /** Of the backup in a piece; it is held in memory whole. */
+    /** The plaintext size of a chunk. A whole chunk is held in memory. */
     private static final int PIECE_BYTES = 1 << 16;
 
     private EncryptedBackup() {}
 
-    /** Whether a file says that it is one. */
+    /** Returns whether the file starts with the first line of an encrypted backup. */
     public static boolean isOne(Path file) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
             return EncryptedHead.isNext(in);
@@ -34,10 +34,11 @@ public final class EncryptedBackup {
     }
 
     /**
-     * Encrypts a backup, for its owner alone. The file gets its name after it has been synced, read back and decrypted.
+     * Encrypts a backup into a file with owner-only permissions. The file gets its final name after it has been synced,
+     * read back and decrypted.
      *
-     * @param backup stays as it is
-     * @throws java.nio.file.FileAlreadyExistsException if there is something of that name
+     * @param backup not modified
+     * @throws java.nio.file.FileAlreadyExistsException if {@code file} exists
      */
     public static void encrypt(Path backup, Path file, Passphrase passphrase, Pace pace) throws IOException {
         encrypt(backup, file, passphrase, pace, EncryptedHead.ITERATIONS);
@@ -76,9 +77,10 @@ public final class EncryptedBackup {
     }
 
     /**
-     * What a file says that it is, without its passphrase. That it is not cut off is looked at, and nothing else.
+     * Reads the metadata from the header, which needs no passphrase. Of the encrypted content, only the length is
+     * checked.
      *
-     * @throws DamagedBackupException if it cannot be read, or is cut off
+     * @throws DamagedBackupException if the header is unreadable or the file is truncated
      */
     static Backup read(Path file) throws IOException {
         try (InputStream in = open(file)) {
@@ -94,12 +96,12 @@ public final class EncryptedBackup {
     }
 
     /**
-     * Makes a backup of an encrypted one, for its owner alone.
+     * Decrypts a backup into a file with owner-only permissions.
      *
-     * @param file stays as it is
-     * @param backup does not exist; nothing is there after a failure
-     * @throws WrongPassphraseException if it was encrypted with another one
-     * @throws DamagedBackupException if it was changed or cut off
+     * @param file the encrypted backup; not modified
+     * @param backup the target, which must not exist; deleted on failure
+     * @throws WrongPassphraseException if the file was encrypted with another passphrase
+     * @throws DamagedBackupException if the file is corrupt or truncated
      */
     public static void decrypt(Path file, Path backup, Passphrase passphrase) throws IOException {
         BackupFile.requireNew(backup);
@@ -119,10 +121,10 @@ public final class EncryptedBackup {
     }
 
     /**
-     * Reads all of a file: it can be decrypted, and is as it was made. Nothing is written.
+     * Verifies that the whole file can be decrypted and is intact. Writes nothing.
      *
-     * @throws WrongPassphraseException if it was encrypted with another one
-     * @throws DamagedBackupException if it was changed or cut off
+     * @throws WrongPassphraseException if the file was encrypted with another passphrase
+     * @throws DamagedBackupException if the file is corrupt or truncated
      */
     public static void check(Path file, Passphrase passphrase, Pace pace) throws IOException {
         decrypt(file, OutputStream.nullOutputStream(), head -> head.secret(passphrase), pace);

@@ -15,34 +15,37 @@ import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 
 /**
- * The lines of text that an encrypted backup begins with, each a name and a value; an empty one is the last. They say what the
- * backup is, and how its key is made: PBKDF2 with HMAC-SHA-256 gives 64 bytes, of which the first half is the key. The SHA-256
- * of the other half stands here, so that another passphrase is told from damage; and so that damage of these lines is, their
- * own SHA-256 does.
+ * The plain-text header of an encrypted backup: lines with a name and a value, terminated by an empty line. It holds
+ * the backup's metadata and the key derivation parameters. PBKDF2 with HMAC-SHA-256 yields 64 bytes, of which the first
+ * half is the key. The header stores the SHA-256 of the second half and the SHA-256 of its own lines, so that a wrong
+ * passphrase can be distinguished from corruption.
  *
- * @param length of the backup, in bytes
- * @param iterations of PBKDF2
- * @param salt in hexadecimal digits, another one for each file
- * @param check what shows whether a passphrase is the right one, likewise
+ * @param length the size of the unencrypted backup in bytes
+ * @param iterations the PBKDF2 iteration count
+ * @param salt random for each file, in hexadecimal
+ * @param check the hash that verifies the passphrase, in hexadecimal
  */
 record EncryptedHead(Backup backup, long length, int iterations, String salt, String check) {
     private static final String FIRST = "quorlite-backup encrypted 1\n";
 
-    /** As OWASP recommends for this function. */
+    /** The iteration count that OWASP recommends for PBKDF2 with HMAC-SHA-256. */
     static final int ITERATIONS = 600_000;
 
-    /** A damaged number must not keep anybody waiting for days. */
+    /** Keeps a corrupt iteration count from making key derivation run for days. */
     private static final int ITERATIONS_MAX = 100 * ITERATIONS;
 
     private static final int SALT_BYTES = 16;
     private static final int KEY_BYTES = 32;
 
-    /** Far more than the names of the 1,000 SQL databases that a cluster can have. */
+    /**
+     * The header size limit in bytes. Leaves ample space for the names of the 1,000 SQL databases that a cluster can
+     * have.
+     */
     private static final int LENGTH_MAX = 1 << 20;
 
     private static final String HASH = "\nsha256 ";
 
-    /** What was made of a passphrase. */
+    /** The key material derived from a passphrase. */
     static final class Secret {
         private final byte[] bytes;
 
@@ -65,7 +68,11 @@ record EncryptedHead(Backup backup, long length, int iterations, String salt, St
         return HexFormat.of().formatHex(salt);
     }
 
-    /** Returns the secret of the reading of the passphrase that this file was encrypted with. */
+    /**
+     * Derives the key material, trying each decoding of the passphrase that a release may have used.
+     *
+     * @throws WrongPassphraseException if none matches this header
+     */
     Secret secret(Passphrase passphrase) throws WrongPassphraseException {
         for (String reading : passphrase.readings()) {
             Secret secret = secret(reading, salt, iterations);
@@ -76,7 +83,7 @@ record EncryptedHead(Backup backup, long length, int iterations, String salt, St
         throw new WrongPassphraseException();
     }
 
-    /** Takes half a second of a core, which is what guesses cost, too. */
+    /** Derives the key material. Takes about half a second of CPU time, which also slows down brute-force attacks. */
     static Secret secret(String passphrase, String salt, int iterations) {
         PBEKeySpec spec = new PBEKeySpec(
                 passphrase.toCharArray(), HexFormat.of().parseHex(salt), iterations, 2 * KEY_BYTES * Byte.SIZE);
@@ -111,12 +118,16 @@ record EncryptedHead(Backup backup, long length, int iterations, String salt, St
         return text.append(HASH).append(hash).append("\n\n").toString().getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Whether a file says that it is an encrypted backup. */
+    /** Consumes the first line of the stream and returns whether it is that of an encrypted backup. */
     static boolean isNext(InputStream in) throws IOException {
         return new String(in.readNBytes(FIRST.length()), StandardCharsets.ISO_8859_1).equals(FIRST);
     }
 
-    /** @throws DamagedBackupException if there is none, or one that was changed */
+    /**
+     * Reads the header from the stream.
+     *
+     * @throws DamagedBackupException if the header is missing or corrupt
+     */
     static EncryptedHead read(InputStream in) throws IOException {
         String text = text(in);
         int end = text.lastIndexOf(HASH);

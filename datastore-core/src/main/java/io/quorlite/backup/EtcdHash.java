@@ -9,16 +9,16 @@ import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.HexFormat;
 
-/** The end of a snapshot that {@code etcdctl} saved: a SHA-256 over all before it. Stateless. */
+/** The trailer of a snapshot saved by {@code etcdctl}: the SHA-256 of all preceding bytes. Stateless. */
 final class EtcdHash {
     static final int LENGTH = 32;
 
-    /** A database is a multiple of this long, which is how etcd knows whether a hash follows. */
+    /** The size of a bbolt database is a multiple of this many bytes, which is how etcd detects an appended hash. */
     private static final int UNIT = 512;
 
     private EtcdHash() {}
 
-    /** Puts the hash behind a database, and makes both durable. */
+    /** Appends the hash to a database file and syncs the file. */
     static void put(Path file, Pace pace) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             long length = channel.size();
@@ -32,10 +32,10 @@ final class EtcdHash {
     }
 
     /**
-     * Reads the whole file.
+     * Verifies the hash by reading the whole file.
      *
-     * @return the hash, for people
-     * @throws DamagedBackupException if it is not as it was made
+     * @return the hash in hexadecimal
+     * @throws DamagedBackupException if the hash is missing or does not match
      */
     static String check(Path file) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {

@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Reads what clients have in a snapshot file of etcd, in bounded memory, and users and roles. Members and alarms stay
- * behind. Not thread-safe.
+ * Reads the keys, leases, users and roles of an etcd snapshot file in bounded memory. Ignores members and alarms. Not
+ * thread-safe.
  */
 public final class EtcdReader implements Closeable {
     private final BoltFile file;
@@ -38,9 +38,9 @@ public final class EtcdReader implements Closeable {
     }
 
     /**
-     * Reads the whole file once, to see that it is as it was made.
+     * Opens a snapshot after reading the whole file to verify its hash.
      *
-     * @throws DamagedBackupException if not
+     * @throws DamagedBackupException if the snapshot is corrupt
      */
     public static EtcdReader open(Path snapshot) throws IOException {
         String sha256 = EtcdHash.check(snapshot);
@@ -58,12 +58,12 @@ public final class EtcdReader implements Closeable {
         }
     }
 
-    /** Over all but the file's end, which says the same. */
+    /** Returns the SHA-256 of the file without its trailer, which holds the same hash. */
     String sha256() {
         return sha256;
     }
 
-    /** The revision that the history was compacted to, -1 for never. */
+    /** Returns the revision up to which the history was compacted, or -1 if it never was. */
     public long compactRevision() {
         return compactRevision;
     }
@@ -72,7 +72,10 @@ public final class EtcdReader implements Closeable {
         visit("lease", (id, lease) -> leases.accept(EtcdRecords.lease(lease)));
     }
 
-    /** Users and roles, as records of a store. A snapshot without their buckets has none: etcd makes them at its start. */
+    /**
+     * Returns the users and roles as system records. A snapshot without the auth buckets has none; etcd creates those
+     * buckets at startup.
+     */
     public List<SystemRecord> users() throws IOException {
         EtcdUsers users = new EtcdUsers();
         visitIfThere("authRoles", (name, role) -> users.role(role));
@@ -82,8 +85,8 @@ public final class EtcdReader implements Closeable {
     }
 
     /**
-     * Visits the whole history in its order, tombstones included. At and below the compacted revision there may be
-     * versions that the compaction had yet to remove.
+     * Visits the whole history in revision order, including tombstones. At and below the compact revision there may be
+     * versions that compaction had not yet removed.
      *
      * @return the newest revision
      */
@@ -95,7 +98,8 @@ public final class EtcdReader implements Closeable {
             sequence.next(revision);
             if (EtcdRecords.isTombstone(key)) {
                 visitor.version(revision, KeyValue.tombstone(kv.key(), revision.main()));
-            } else if (!kv.key().isEmpty()) { // else only a number, to begin later after a restoration
+            } else if (!kv.key().isEmpty()) {
+                // an empty key is a placeholder that only raises the revision after a restore
                 requireSound(revision, kv);
                 visitor.version(revision, kv);
             }
@@ -137,7 +141,7 @@ public final class EtcdReader implements Closeable {
         file.close();
     }
 
-    /** Sees that above the compacted revision nothing is missing. */
+    /** Checks that the history has no gaps above the compact revision. */
     private static final class Sequence {
         private final long compacted;
         private long main;

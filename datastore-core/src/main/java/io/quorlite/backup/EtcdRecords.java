@@ -6,9 +6,9 @@ import io.quorlite.mvcc.KeyValue;
 import io.quorlite.mvcc.Revision;
 import java.nio.ByteBuffer;
 
-/** The records that etcd keeps in its database, field by field. Stateless. */
+/** Encodes and decodes the records in etcd's bbolt database. Stateless. */
 final class EtcdRecords {
-    /** Main revision, a line, sub revision. */
+    /** The size of an encoded revision: main revision, underscore, sub revision. */
     private static final int REVISION_LENGTH = 2 * Long.BYTES + 1;
 
     private static final byte LINE = '_';
@@ -16,14 +16,19 @@ final class EtcdRecords {
 
     private EtcdRecords() {}
 
-    /** A revision as the key of a record. */
+    /** Encodes a revision as the key of a record. */
     static byte[] revision(Revision revision, boolean tombstone) {
         ByteBuffer key = ByteBuffer.allocate(REVISION_LENGTH + (tombstone ? 1 : 0));
         key.putLong(revision.main()).put(LINE).putLong(revision.sub());
         return (tombstone ? key.put(TOMBSTONE) : key).array();
     }
 
-    /** @throws DamagedBackupException also where etcd can count further than this store */
+    /**
+     * Decodes the revision in the key of a record.
+     *
+     * @throws DamagedBackupException if the key is malformed, or the revision exceeds Quorlite's limits, which are
+     *     lower than etcd's
+     */
     static Revision revision(byte[] key) throws DamagedBackupException {
         if (key.length < REVISION_LENGTH || key.length > REVISION_LENGTH + 1 || key[Long.BYTES] != LINE) {
             throw new DamagedBackupException("a revision in it is none");

@@ -16,26 +16,29 @@ import java.nio.file.Path;
 import java.time.temporal.ChronoUnit;
 
 /**
- * A snapshot file of etcd, as {@code etcdctl snapshot save} writes it and {@code etcdutl snapshot restore} reads it, made
- * from a backup and made into one: keys, their history since the last compaction, leases. Its name means nothing.
- * Stateless.
+ * Converts between backups and etcd snapshot files, which {@code etcdctl snapshot save} writes and
+ * {@code etcdutl snapshot restore} reads. Converts keys, their history since the last compaction, leases, users and
+ * roles. The file name has no significance. Stateless.
  */
 public final class EtcdSnapshot {
-    /** In the place of what a snapshot does not say: which cluster it is from, and which member. */
+    /** The placeholder for the cluster name, member name and version, which an etcd snapshot does not record. */
     private static final String ORIGIN = "etcd";
 
     private EtcdSnapshot() {}
 
     /**
-     * What a snapshot says of its content.
+     * The result of verifying an etcd snapshot.
      *
-     * @param revision the newest main revision in it
-     * @param compactRevision the revision that its history was compacted to, -1 if never
-     * @param sha256 over all but the file's end, which says the same
+     * @param revision the newest main revision in the snapshot
+     * @param compactRevision the revision up to which the history was compacted; -1 if it never was
+     * @param sha256 the hash of the file without its trailer, which holds the same hash
      */
     public record Verified(long revision, long compactRevision, long bytes, String sha256) {}
 
-    /** Whether a file begins as a database of etcd, and so may be a snapshot, or have been one. */
+    /**
+     * Returns whether the file starts like a bbolt database. Such a file may be an etcd snapshot, possibly a corrupt
+     * one.
+     */
     public static boolean isOne(Path file) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
             return BoltFile.isOne(in.readNBytes(BoltFile.HEAD_LENGTH));
@@ -43,16 +46,17 @@ public final class EtcdSnapshot {
     }
 
     /**
-     * Makes a snapshot, readable for its owner alone. It is there under its name when it is whole and on the disk.
+     * Writes an etcd snapshot with owner-only permissions. The file gets its final name only after it is complete and
+     * synced.
      *
-     * @param data a backup, or a member's copy; it stays as it is
-     * @throws java.nio.file.FileAlreadyExistsException if there is something of that name
+     * @param data a backup or a member's database snapshot; not modified
+     * @throws java.nio.file.FileAlreadyExistsException if {@code file} exists
      */
     public static void write(Path data, Path file) throws IOException {
         write(data, file, Pace.full());
     }
 
-    /** The same, at a pace. */
+    /** Writes an etcd snapshot like {@link #write(Path, Path)}, throttled by {@code pace}. */
     public static void write(Path data, Path file, Pace pace) throws IOException {
         make(file, unfinished -> {
             try (StoreFileReader store = StoreFileReader.open(DataDirectory.located(data));
@@ -64,9 +68,9 @@ public final class EtcdSnapshot {
     }
 
     /**
-     * Reads all of it: the file is as it was made, and what is in it can be restored.
+     * Reads the whole snapshot and verifies that its hash matches and its content can be restored.
      *
-     * @throws DamagedBackupException if not
+     * @throws DamagedBackupException if either check fails
      */
     public static Verified verify(Path snapshot) throws IOException {
         try (EtcdReader data = EtcdReader.open(snapshot)) {
@@ -76,12 +80,15 @@ public final class EtcdSnapshot {
         }
     }
 
-    /** What members need to know of the backup that {@link #toBackup} would make. */
+    /** Returns the properties that members check before they load the backup that {@link #toBackup} would create. */
     public static BackupFacts facts(Verified verified) {
         return new BackupFacts(0, verified.revision(), verified.bytes(), StoreFile.SCHEMA);
     }
 
-    /** Reads the facts of a snapshot. A key that was deleted and created again counts twice in the size of the key index. */
+    /**
+     * Reads the properties that members check before they load a snapshot. A key that was deleted and created again
+     * counts twice in the size of the key index.
+     */
     static BackupFacts facts(Path snapshot) throws IOException {
         long[] indexBytes = {0};
         try (EtcdReader data = EtcdReader.open(snapshot)) {
@@ -98,11 +105,11 @@ public final class EtcdSnapshot {
     }
 
     /**
-     * Makes a backup of what is in a snapshot. It is there under its name when it is whole and on the disk.
+     * Converts an etcd snapshot to a backup. The backup gets its final name only after it is complete and synced.
      *
-     * @param snapshot stays as it is
-     * @throws DamagedBackupException if the snapshot is damaged, or none
-     * @throws java.nio.file.FileAlreadyExistsException if there is something with the backup's name
+     * @param snapshot not modified
+     * @throws DamagedBackupException if the file is corrupt or not an etcd snapshot
+     * @throws java.nio.file.FileAlreadyExistsException if {@code backup} exists
      */
     public static Backup toBackup(Path snapshot, Path backup) throws IOException {
         Backup[] made = new Backup[1];

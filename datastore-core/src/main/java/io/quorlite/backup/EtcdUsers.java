@@ -16,11 +16,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Users and roles as etcd keeps them in its database. What was read is made here as somebody would make it who types: roles
- * first, then users, whether they matter at last. Passwords are kept alike by both. Not thread-safe.
+ * Converts users and roles to and from etcd's auth buckets. An import replays them as an administrator would enter
+ * them: roles
+ * first, then users, and finally enabling authentication. Both systems store passwords in the same format. Not
+ * thread-safe.
  *
  * <pre>
- * auth       authEnabled: 0 or 1(1 byte)   authRevision(8 bytes)
+ * auth       authEnabled: 0 or 1 (1 byte)   authRevision (8 bytes)
  * authRoles  by name: 1 name, 2 permissions {1 type, 2 key, 3 range_end}
  * authUsers  by name: 1 name, 2 password, 3 roles, 4 options {1 no_password}
  * </pre>
@@ -28,7 +30,7 @@ import java.util.List;
 final class EtcdUsers {
     private static final String ENABLED = "authEnabled";
     private static final String REVISION = "authRevision";
-    private static final String ROOT = "root"; // may everything, whatever was granted to it
+    private static final String ROOT = "root"; // has all permissions, regardless of its grants
 
     private final SystemTable records = SystemTable.of(List.of());
     private AuthState made = AuthState.NONE;
@@ -62,7 +64,7 @@ final class EtcdUsers {
         }
     }
 
-    /** As the database wants them, which compares bytes. */
+    /** Sorts names by their UTF-8 bytes, which is bbolt's key order. */
     private static List<String> sorted(List<String> names) {
         return names.stream().map(Bytes::utf8).sorted().map(EtcdUsers::text).toList();
     }
@@ -123,7 +125,8 @@ final class EtcdUsers {
                 case 1 -> name = text(Bytes.wrap(fields.bytes()));
                 case 2 -> password = text(Bytes.wrap(fields.bytes()));
                 case 3 -> roles.add(text(Bytes.wrap(fields.bytes())));
-                case 4 -> without = new ProtoReader(fields.bytes()).next() == 1; // only a true one is written
+                // protobuf encodes no_password only if it is true
+                case 4 -> without = new ProtoReader(fields.bytes()).next() == 1;
                 default -> {}
             }
         }
@@ -139,7 +142,11 @@ final class EtcdUsers {
         }
     }
 
-    /** What this store can not have it cannot say. */
+    /**
+     * Applies a change to the imported users and roles.
+     *
+     * @throws DamagedBackupException if Quorlite rejects the change
+     */
     private void make(AuthChange change) throws DamagedBackupException {
         SystemTxn txn;
         try {

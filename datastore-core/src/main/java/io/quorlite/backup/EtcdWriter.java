@@ -15,8 +15,8 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Writes the database of an etcd 3.5 with a store's data, which newer ones take over. It has no members: {@code etcdutl
- * snapshot restore} gives it new ones. Stateless.
+ * Writes a store's data as an etcd 3.5 database, which newer etcd versions also accept. The database lists no members;
+ * {@code etcdutl snapshot restore} adds new ones. Stateless.
  */
 final class EtcdWriter {
     static final String COMPACTION_BEGUN = "scheduledCompactRev";
@@ -25,7 +25,7 @@ final class EtcdWriter {
     private EtcdWriter() {}
 
     static void write(StoreFileReader store, BoltWriter database, Pace pace) throws IOException {
-        database.begin("alarm"); // etcd gives up where one is missing
+        database.begin("alarm"); // etcd fails if a bucket is missing
         EtcdUsers.write(AuthState.of(store.records()), database);
         database.begin("cluster");
         database.begin("key");
@@ -44,8 +44,9 @@ final class EtcdWriter {
     }
 
     /**
-     * Where the newest revision has left no change, as after a restoration, a record says that there was one, as {@code
-     * etcdutl} leaves it: it counts on from the last record where it is to skip revisions.
+     * Writes the history. If the newest revision has no change, as after a restore, adds an empty placeholder record
+     * for it, as {@code etcdutl} does. The placeholder is needed because {@code etcdutl} bumps the revision starting
+     * from the last record.
      */
     private static void history(StoreFileReader store, BoltWriter database, Pace pace) throws IOException {
         long[] last = {1};
@@ -61,8 +62,9 @@ final class EtcdWriter {
     }
 
     /**
-     * The compaction counts as done, also where superseded versions are left: the next one takes them, while one that etcd
-     * had to go on with could be above the last change, which some versions of it do not expect.
+     * Writes the bucket {@code meta}. The compaction is marked as finished even if superseded versions remain, because
+     * the next compaction removes them. An unfinished compaction could be above the last change, which some etcd
+     * versions do not expect.
      */
     private static void meta(StorePosition position, BoltWriter database) throws IOException {
         put(database, "consistent_index", number(Math.max(1, position.appliedIndex())));

@@ -8,8 +8,8 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * AES-256 in GCM over the pieces of one file, in their order. The key is the file's own, so that a piece's number is all that
- * its nonce needs. Not thread-safe.
+ * Encrypts or decrypts the chunks of one file, in order, with AES-256-GCM. Each file has its own key, so the chunk
+ * number is enough to make the nonce unique. Not thread-safe.
  */
 final class PieceCipher {
     static final int TAG_BYTES = 16;
@@ -19,7 +19,9 @@ final class PieceCipher {
     private final byte[] head;
     private long number;
 
-    /** @param head what comes before the pieces, and belongs to them */
+    /**
+     * @param head the file's header, which is authenticated with every chunk
+     */
     PieceCipher(byte[] key, byte[] head) {
         this.key = new SecretKeySpec(key, "AES");
         this.head = head;
@@ -33,7 +35,11 @@ final class PieceCipher {
         }
     }
 
-    /** @throws DamagedBackupException if that is not what was encrypted, or not all of it */
+    /**
+     * Decrypts the next chunk.
+     *
+     * @throws DamagedBackupException if the chunk was modified or truncated
+     */
     byte[] decrypt(byte[] piece, boolean last) throws DamagedBackupException {
         long at = number;
         if (piece.length < TAG_BYTES) {

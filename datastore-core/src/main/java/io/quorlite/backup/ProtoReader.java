@@ -1,8 +1,8 @@
 package io.quorlite.backup;
 
 /**
- * Reads the fields of a protobuf message one by one. It believes nothing: what does not fit into the message is damage.
- * For one message.
+ * Reads the fields of one protobuf message in order. The input is untrusted: a field that extends past the end of the
+ * message is reported as corruption.
  */
 final class ProtoReader {
     private static final int VARINT = 0;
@@ -20,7 +20,7 @@ final class ProtoReader {
         this.message = message;
     }
 
-    /** Goes to the next field; returns its number, 0 behind the last. */
+    /** Advances to the next field and returns its number, or 0 at the end of the message. */
     int next() throws DamagedBackupException {
         position += length;
         length = 0;
@@ -44,13 +44,13 @@ final class ProtoReader {
         return field;
     }
 
-    /** The field as a number. */
+    /** Returns the value of the current field, which must be a varint. */
     long number() throws DamagedBackupException {
         require(VARINT);
         return number;
     }
 
-    /** The field as bytes. */
+    /** Returns the value of the current field, which must be length-delimited. */
     byte[] bytes() throws DamagedBackupException {
         require(BYTES);
         byte[] bytes = new byte[length];

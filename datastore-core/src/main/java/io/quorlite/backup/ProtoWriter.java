@@ -2,7 +2,7 @@ package io.quorlite.backup;
 
 import java.io.ByteArrayOutputStream;
 
-/** Writes the fields of a protobuf message; one that is 0 or empty is left out, as Go's encoder does. For one message. */
+/** Writes the fields of one protobuf message. Omits fields that are 0 or empty, as Go's encoder does. */
 final class ProtoWriter {
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
 

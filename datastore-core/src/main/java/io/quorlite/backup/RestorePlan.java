@@ -4,14 +4,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What it would mean to restore the running cluster from a backup, as things are.
+ * A preview of restoring the running cluster from a backup, based on the cluster's current state.
  *
- * @param revision at which the cluster would continue if it were restored now; the revision follows the clock
- * @param currentRevision the newest there is now; what was written after the backup's would be gone
- * @param currentKeys how many keys there are now
- * @param sameCluster whether the backup is one of this cluster, as far as it says
- * @param silent names of members that do not answer: they do not run, or their version cannot do this
- * @param obstacles why members cannot load it, in words that begin with a member's name
+ * @param revision the revision at which the cluster would continue if it were restored now; it advances with the clock
+ * @param currentRevision the cluster's newest revision; writes after the backup's revision would be lost
+ * @param currentKeys the cluster's current number of keys
+ * @param sameCluster whether the backup's metadata identifies it as a backup of this cluster
+ * @param silent the names of the members that do not respond, because they are down or their version does not support
+ *     an online restore
+ * @param obstacles the reasons why members cannot load the backup; each message starts with the member's name
  * @param current the cluster's users and SQL databases; null from a release before 0.3
  */
 public record RestorePlan(

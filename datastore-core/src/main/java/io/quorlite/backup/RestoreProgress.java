@@ -1,9 +1,9 @@
 package io.quorlite.backup;
 
 /**
- * How far a backup is that the running cluster is to be restored from.
+ * The progress of transferring a backup to this member during the restore of a running cluster.
  *
- * @param bytes how long it is
- * @param sentBytes how much of it this member has
+ * @param bytes the size of the backup
+ * @param sentBytes the number of bytes that this member has received
  */
 public record RestoreProgress(long bytes, long sentBytes) {}

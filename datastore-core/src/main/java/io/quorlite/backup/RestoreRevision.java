@@ -12,12 +12,18 @@ import java.time.Instant;
  * @param bump the number of revisions to add to the backup's revision instead; 0 for none
  */
 public record RestoreRevision(Instant now, long bump) {
-    /** The average write rate between two restores up to which the later restore starts above the earlier cluster. */
+    /**
+     * The rate at which the clock-derived revision advances. A second restore starts above the first restored cluster
+     * if that cluster averaged fewer writes per second.
+     */
     static final long REVISIONS_PER_SECOND = 5_000;
 
     private static final Instant EPOCH = Instant.parse("2026-01-01T00:00:00Z");
 
-    /** A clock that asks for more, which is after 2044, is ignored: a wrong clock must not use up the revisions. */
+    /**
+     * The highest revision derived from the clock, reached in 2045. A later clock is ignored, so that a wrong clock
+     * cannot exhaust the revisions.
+     */
     private static final long CLOCK_REVISION_MAX = 3_000_000_000_000L;
 
     /** Members reject a restore that starts less than 2^20 revisions ahead, and clients keep writing until it is applied. */
@@ -28,7 +34,8 @@ public record RestoreRevision(Instant now, long bump) {
     /**
      * Returns the first revision of a new cluster.
      *
-     * @param seen the newest revision known of the old cluster, whose other members may have been further; 0 if none is known
+     * @param seen the newest known revision of the old cluster, whose other members may have been ahead; 0 if none is
+     *     known
      * @throws IllegalArgumentException if the bump is too small or too large
      */
     public long ofNewCluster(long backupRevision, Instant created, long seen) {
@@ -49,7 +56,10 @@ public record RestoreRevision(Instant now, long bump) {
         return bump > 0 ? bumped(backupRevision, least) : Math.max(least, byClock(backupRevision, created));
     }
 
-    /** The second term matters for the backup of a restored cluster, whose revision is already ahead of the clock. */
+    /**
+     * Derives the first revision from the clock: the time since {@code EPOCH} or the backup's age, whichever gives
+     * more. The age matters for the backup of a restored cluster, whose revision is already ahead of the clock.
+     */
     private long byClock(long backupRevision, Instant created) {
         long skipped = backupRevision + BackupFile.REVISIONS_SKIPPED;
         long revision =

@@ -14,8 +14,8 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
 /**
- * The last line of a backup: a SHA-256 over all before it. SQLite reads as many pages as the file's first one says, and
- * never comes to it. Stateless.
+ * The checksum trailer of a backup: a last line with the SHA-256 of all preceding bytes. SQLite ignores the trailer,
+ * because it reads only as many pages as the database header declares. Stateless.
  */
 final class Seal {
     private static final String START = "\nquorlite-backup sha256 ";
@@ -25,7 +25,7 @@ final class Seal {
 
     private Seal() {}
 
-    /** Seals what is in {@code file}, and makes it durable. */
+    /** Appends the trailer to {@code file} and syncs the file. */
     static void put(Path file, Pace pace) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             long length = channel.size();
@@ -38,14 +38,14 @@ final class Seal {
         }
     }
 
-    /** Takes the seal off, for what is to be changed. */
+    /** Removes the trailer, so that the database can be modified. */
     static void remove(Path file) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
             var unused = channel.truncate(channel.size() - LENGTH);
         }
     }
 
-    /** Whether there is a seal at all, which is seen at once. */
+    /** Checks that the file ends with a trailer, without verifying the hash. */
     static void requirePresent(Path file) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
             var unused = read(channel);
@@ -53,10 +53,10 @@ final class Seal {
     }
 
     /**
-     * Reads the whole file.
+     * Verifies the trailer by reading the whole file.
      *
-     * @return its hash
-     * @throws DamagedBackupException if it is not what was sealed
+     * @return the hash in hexadecimal
+     * @throws DamagedBackupException if the trailer is missing or the hash does not match
      */
     static String check(Path file, Pace pace) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
@@ -92,7 +92,7 @@ final class Seal {
         return HexFormat.of().formatHex(hash(channel, length, pace));
     }
 
-    /** The SHA-256 of a file's first {@code length} bytes. */
+    /** Returns the SHA-256 of a file's first {@code length} bytes. */
     static byte[] hash(FileChannel channel, long length, Pace pace) throws IOException {
         MessageDigest digest = sha256();
         byte[] buffer = new byte[BUFFER_BYTES];

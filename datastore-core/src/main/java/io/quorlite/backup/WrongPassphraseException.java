@@ -2,7 +2,7 @@ package io.quorlite.backup;
 
 import java.io.IOException;
 
-/** An encrypted backup has another passphrase; nothing is known of the rest of the file. */
+/** Thrown if a backup was encrypted with another passphrase. The encrypted content has not been checked. */
 public final class WrongPassphraseException extends IOException {
     private static final long serialVersionUID = 1;
 

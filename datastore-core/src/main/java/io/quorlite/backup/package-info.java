@@ -1,5 +1,5 @@
 /**
- * Backups: one file that is a database, says what it is, and shows whether it is whole. Begin with
+ * Backup files. A backup is a single SQLite database file with its own metadata and a checksum. Start with
  * {@link io.quorlite.backup.BackupFile}.
  */
 @NullMarked

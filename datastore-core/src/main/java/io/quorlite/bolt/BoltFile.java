@@ -10,14 +10,14 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a file of bbolt that nobody writes. Damage of its structure is told by a {@link DamagedBoltException}, and never
- * read for ever; bbolt has no checksums that would tell of changed values. Not thread-safe.
+ * Reads a bbolt file, which must not be modified meanwhile. Structural corruption causes a {@link DamagedBoltException}
+ * and never an endless loop. Corrupt values go undetected, because bbolt has no checksums for them. Not thread-safe.
  */
 public final class BoltFile implements Closeable {
-    /** How much of a file shows whose it is. */
+    /** The number of leading bytes needed to recognize a bbolt file. */
     public static final int HEAD_LENGTH = Page.HEADER_LENGTH + Meta.LENGTH;
 
-    /** With two pages below each, more than any disk holds. */
+    /** The tree depth limit. Even with two children per branch, a deeper tree would not fit on any disk. */
     private static final int DEPTH_MAX = 48;
 
     private final PageFile pages;
@@ -26,14 +26,22 @@ public final class BoltFile implements Closeable {
         this.pages = pages;
     }
 
-    /** Takes the entries of a bucket. */
+    /** Receives the entries of a bucket. */
     @FunctionalInterface
     public interface Visitor {
-        /** @param value its own */
+        /**
+         * Receives one entry.
+         *
+         * @param value a new array that the visitor may keep
+         */
         void entry(byte[] key, byte[] value) throws IOException;
     }
 
-    /** @param head the first {@link #HEAD_LENGTH} bytes of a file, fewer where it has no more */
+    /**
+     * Returns whether a file starts like a bbolt database.
+     *
+     * @param head the first {@link #HEAD_LENGTH} bytes of the file, or fewer if the file is shorter
+     */
     public static boolean isOne(byte[] head) {
         return head.length == HEAD_LENGTH && Meta.hasMagic(ByteBuffer.wrap(head, Page.HEADER_LENGTH, Meta.LENGTH));
     }
@@ -42,15 +50,15 @@ public final class BoltFile implements Closeable {
         return new BoltFile(PageFile.open(file));
     }
 
-    /** How much of the file is the database. */
+    /** Returns the size of the database in bytes. The file may be longer. */
     public long length() {
         return pages.meta().pages() * pages.meta().pageSize();
     }
 
     /**
-     * Visits what is in a bucket, in the order of the keys.
+     * Visits the entries of a bucket in key order.
      *
-     * @return whether there is such a bucket
+     * @return whether the bucket exists
      */
     public boolean visit(String bucket, Visitor visitor) throws IOException {
         byte[] name = bucket.getBytes(StandardCharsets.UTF_8);
@@ -64,7 +72,12 @@ public final class BoltFile implements Closeable {
         return search.pages(pages.page(pages.meta().root()), 0);
     }
 
-    /** @param bucket the page where its tree begins, a counter, and where there is no page the only one itself */
+    /**
+     * Visits the entries of a bucket, skipping nested buckets.
+     *
+     * @param bucket the bucket header (root page ID and sequence counter), followed by the inline page if the root page
+     *     ID is 0
+     */
     private void entries(byte[] bucket, Visitor visitor) throws IOException {
         ByteBuffer value = ByteBuffer.wrap(bucket).order(ByteOrder.LITTLE_ENDIAN);
         if (bucket.length < 2 * Long.BYTES) {
@@ -88,11 +101,14 @@ public final class BoltFile implements Closeable {
 
     @FunctionalInterface
     private interface Elements {
-        /** Returns whether that was enough. */
+        /** Visits a leaf element, and returns true to stop the traversal. */
         boolean element(Page page, int element, byte[] key) throws IOException;
     }
 
-    /** Goes through the leaves of one tree. It ends with any file: no page is visited twice, and keys only grow. */
+    /**
+     * A traversal of the leaves of one tree. It terminates even on a corrupt file, because it limits the number of
+     * pages visited and requires ascending keys.
+     */
     private final class Walk {
         private final Elements elements;
         private byte @Nullable [] last;

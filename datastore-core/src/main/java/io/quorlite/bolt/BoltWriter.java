@@ -9,8 +9,8 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a new file of bbolt from front to end: buckets in the order of their names, in each the entries in the order of
- * their keys. There is no free page in it. What was not finished is no database. Not thread-safe.
+ * Writes a new bbolt file sequentially. Buckets must be added in name order, and their entries in key order. The file
+ * has no free pages, and is not a valid database until {@link #finish} is called. Not thread-safe.
  */
 public final class BoltWriter implements Closeable {
     private static final int PAGE_SIZE = 4096;
@@ -25,7 +25,11 @@ public final class BoltWriter implements Closeable {
         this.buckets = new TreeWriter(output);
     }
 
-    /** @param file exists, and is empty */
+    /**
+     * Opens a writer.
+     *
+     * @param file an existing, empty file
+     */
     public static BoltWriter open(Path file) throws IOException {
         return open(file, PAGE_SIZE);
     }
@@ -34,14 +38,14 @@ public final class BoltWriter implements Closeable {
         return new BoltWriter(PageOutput.open(file, pageSize));
     }
 
-    /** Begins a bucket, and ends the one before. */
+    /** Starts a bucket and ends the previous one. */
     public void begin(String bucket) throws IOException {
         endBucket();
         name = bucket.getBytes(StandardCharsets.UTF_8);
         entries = new TreeWriter(output);
     }
 
-    /** Puts an entry into the bucket begun last. */
+    /** Adds an entry to the current bucket. */
     public void put(byte[] key, byte[] value) throws IOException {
         if (entries == null) {
             throw new IllegalStateException("no bucket was begun");
@@ -49,7 +53,7 @@ public final class BoltWriter implements Closeable {
         entries.entry(key, value, 0);
     }
 
-    /** Completes the file; it is not synced. Nothing is put after it. */
+    /** Completes the file without syncing it. No entries may be added afterwards. */
     public void finish() throws IOException {
         endBucket();
         output.finish(buckets.finish());

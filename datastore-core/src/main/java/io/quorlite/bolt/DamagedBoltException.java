@@ -2,7 +2,7 @@ package io.quorlite.bolt;
 
 import java.io.IOException;
 
-/** A file is none of bbolt's, or not as bbolt would have written it. */
+/** Thrown if a file is not a bbolt database, or its structure is corrupt. */
 public final class DamagedBoltException extends IOException {
     private static final long serialVersionUID = 1;
 

@@ -5,33 +5,38 @@ import java.nio.ByteOrder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a meta page says.
+ * The content of a bbolt meta page.
  *
- * @param root the page where the tree of buckets begins
- * @param pages how many pages there are; what the file has behind them was never used
- * @param transaction which wrote it; of two valid ones the greater counts
+ * @param root the root page of the tree of buckets
+ * @param pages the number of pages in use; the rest of the file was never used
+ * @param transaction the ID of the transaction that wrote the page; of two valid meta pages, the one with the higher ID
+ *     applies
  */
 record Meta(int pageSize, long root, long pages, long transaction) {
-    /** Behind the page's header. */
+    /** The size in bytes, excluding the page header. */
     static final int LENGTH = 64;
 
     private static final int MAGIC = 0xED0CDAED;
     private static final int VERSION = 2;
     private static final int HASHED = LENGTH - Long.BYTES;
 
-    /** In the place of a page's number: free pages are found by a scan, as etcd has it. */
+    /** The freelist page ID that makes bbolt find free pages by a scan, which is how etcd configures it. */
     private static final long NO_FREELIST = -1;
 
     private static final int PAGE_SIZE_MIN = 512;
     private static final int PAGE_SIZE_MAX = 1 << 20;
 
-    /** @param bytes {@link #LENGTH} of them; not moved */
+    /**
+     * Returns whether the magic number and version match.
+     *
+     * @param bytes {@link #LENGTH} bytes; the buffer's position is not changed
+     */
     static boolean hasMagic(ByteBuffer bytes) {
         ByteBuffer meta = bytes.slice().order(ByteOrder.LITTLE_ENDIAN);
         return meta.getInt(0) == MAGIC && meta.getInt(4) == VERSION;
     }
 
-    /** Null where that is no whole meta. */
+    /** Parses a meta page, or returns null if it is invalid. */
     static @Nullable Meta read(ByteBuffer bytes) {
         ByteBuffer meta = bytes.slice().order(ByteOrder.LITTLE_ENDIAN);
         if (!hasMagic(meta) || meta.getLong(HASHED) != hash(meta)) {
@@ -58,7 +63,7 @@ record Meta(int pageSize, long root, long pages, long transaction) {
         return meta.flip();
     }
 
-    /** FNV-1a of all before it. */
+    /** Returns the FNV-1a hash of all fields before the checksum. */
     private static long hash(ByteBuffer meta) {
         long hash = 0xcbf29ce484222325L;
         for (int i = 0; i < HASHED; i++) {

@@ -5,8 +5,8 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * A page with its elements: entries in a leaf, pages below in a branch. It believes nothing of what it reads: whatever
- * points out of the page is damage.
+ * A bbolt page and its elements: entries in a leaf, child pages in a branch. The content is untrusted: an offset that
+ * points outside the page is reported as corruption.
  */
 final class Page {
     static final int HEADER_LENGTH = 16;
@@ -16,10 +16,10 @@ final class Page {
     static final int LEAF = 2;
     static final int META = 4;
 
-    /** Of an element in a leaf: its value is where a bucket begins. */
+    /** The flag of a leaf element whose value is a bucket header. */
     static final int BUCKET = 1;
 
-    /** A key or value; far more than etcd stores in one request, and little enough for any heap. */
+    /** The size limit for a key or value. Far more than etcd stores in one request, and small enough for any heap. */
     static final int ENTRY_BYTES_MAX = 64 << 20;
 
     private final String name;
@@ -27,15 +27,15 @@ final class Page {
     private final ByteBuffer beginning;
     private final Rest rest;
 
-    /** Reads what was not read with the page's beginning. */
+    /** Reads the parts of a page that lie beyond the initially loaded bytes. */
     @FunctionalInterface
     interface Rest {
         ByteBuffer read(long offset, int length) throws IOException;
     }
 
     /**
-     * @param name for messages
-     * @param beginning up to the end of what describes the elements, or more
+     * @param name the page's name in error messages
+     * @param beginning the first bytes of the page, including at least all element headers
      */
     Page(String name, long length, ByteBuffer beginning, Rest rest) throws DamagedBoltException {
         this.name = name;
@@ -50,7 +50,7 @@ final class Page {
         }
     }
 
-    /** One that is in the value of its bucket, as those are that have little in them. */
+    /** Parses an inline page. bbolt stores the only page of a small bucket in the bucket's value. */
     static Page inline(ByteBuffer value) throws DamagedBoltException {
         String name = "a page in a bucket's value";
         int length = value.remaining();
@@ -62,7 +62,7 @@ final class Page {
         });
     }
 
-    /** How much of a page says where its elements are, the header included. */
+    /** Returns the combined size of the page header and the element headers in bytes. */
     static int describedBytes(ByteBuffer header) {
         return HEADER_LENGTH
                 + ELEMENT_LENGTH
@@ -82,7 +82,7 @@ final class Page {
         return Short.toUnsignedInt(beginning.getShort(10));
     }
 
-    /** Of a leaf. */
+    /** Returns the key of a leaf element. */
     byte[] key(int element) throws IOException {
         int at = at(element);
         long start = start(at);
@@ -92,18 +92,18 @@ final class Page {
         return bytes(start, number(at + 8));
     }
 
-    /** Of a leaf. */
+    /** Returns the value of a leaf element. */
     byte[] value(int element) throws IOException {
         int at = at(element);
         return bytes(start(at) + number(at + 8), number(at + 12));
     }
 
-    /** Of a leaf. */
+    /** Returns whether a leaf element is a bucket. */
     boolean isBucket(int element) {
         return (beginning.getInt(at(element)) & BUCKET) != 0;
     }
 
-    /** Of a branch: the page below. */
+    /** Returns the child page ID of a branch element. */
     long below(int element) {
         return beginning.getLong(at(element) + 8);
     }
@@ -116,7 +116,7 @@ final class Page {
         return Integer.toUnsignedLong(beginning.getInt(at));
     }
 
-    /** Where the key is, and behind it the value. */
+    /** Returns the offset of the key of the element whose header is at {@code at}. The value follows the key. */
     private long start(int at) {
         return at + number(at + 4);
     }

@@ -9,9 +9,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 
-/** Finds pages in a file. Not thread-safe. */
+/** Reads pages of a bbolt file by ID. Not thread-safe. */
 final class PageFile implements Closeable {
-    /** Where the second meta may be, if the first does not say how large a page is. */
+    /** The page sizes to try when searching for the second meta page because the first is invalid. */
     private static final int[] PAGE_SIZES = {4096, 1 << 14, 1 << 16, 512, 1024, 2048, 1 << 13, 1 << 15};
 
     private final FileChannel channel;

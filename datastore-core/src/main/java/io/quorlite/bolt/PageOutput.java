@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 
-/** Numbers pages and writes them one after the other. Not thread-safe. */
+/** Assigns page IDs and writes pages sequentially. Not thread-safe. */
 final class PageOutput implements Closeable {
     private static final int METAS = 2;
     private static final int BUFFER_BYTES = 1 << 16;
@@ -35,7 +35,7 @@ final class PageOutput implements Closeable {
         return pageSize;
     }
 
-    /** Writes a page, and as many behind it as its elements need; returns its number. */
+    /** Writes a page and the overflow pages that its elements need, and returns the page ID. */
     long write(int kind, List<TreeWriter.Element> elements) throws IOException {
         long needed = Page.HEADER_LENGTH;
         for (TreeWriter.Element element : elements) {
@@ -65,7 +65,7 @@ final class PageOutput implements Closeable {
                 .putShort((short) kind);
     }
 
-    /** Where each key is, counted from what is said of it. */
+    /** Writes the element headers. Each key's offset is relative to the element's own header. */
     private void describe(int kind, List<TreeWriter.Element> elements) throws IOException {
         int position = elements.size() * Page.ELEMENT_LENGTH;
         for (TreeWriter.Element element : elements) {
@@ -105,7 +105,7 @@ final class PageOutput implements Closeable {
         }
     }
 
-    /** Writes the metas, without which there is no database. */
+    /** Writes the two meta pages, which make the file a valid database. */
     void finish(long root) throws IOException {
         flush();
         channel.position(0);

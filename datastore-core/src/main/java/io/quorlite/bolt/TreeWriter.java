@@ -7,8 +7,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a tree from its leaves up, each level from left to right. Of each level it holds the page that is being filled.
- * For one tree.
+ * Writes one B+ tree bottom-up, each level from left to right. Keeps only the page being filled of each level in
+ * memory.
  */
 final class TreeWriter {
     private static final byte[] NOTHING = {};
@@ -20,7 +20,11 @@ final class TreeWriter {
         this.leaves = new Level(output, Page.LEAF);
     }
 
-    /** @param flags of the element */
+    /**
+     * Adds an entry. Keys must be in ascending order.
+     *
+     * @param flags the leaf element's flags
+     */
     void entry(byte[] key, byte[] value, int flags) throws IOException {
         if (last != null && Arrays.compareUnsigned(last, key) >= 0) {
             throw new IllegalArgumentException("keys come in their order, each once");
@@ -29,12 +33,16 @@ final class TreeWriter {
         leaves.add(new Element(key, value, flags));
     }
 
-    /** Returns the page where the tree begins. */
+    /** Writes the remaining pages and returns the ID of the root page. */
     long finish() throws IOException {
         return leaves.finish();
     }
 
-    /** @param number flags in a leaf, the page below in a branch */
+    /**
+     * An element of a page.
+     *
+     * @param number the flags in a leaf, or the child page ID in a branch
+     */
     record Element(byte[] key, byte[] value, long number) {
         int bytes() {
             return Page.ELEMENT_LENGTH + key.length + value.length;
@@ -42,7 +50,7 @@ final class TreeWriter {
     }
 
     private static final class Level {
-        /** bbolt gives up on a branch with one page below when it changes that. */
+        /** The minimum number of children. bbolt fails when it modifies a branch with a single child. */
         private static final int BRANCHES_MIN = 2;
 
         private final PageOutput output;
@@ -59,7 +67,8 @@ final class TreeWriter {
         }
 
         void add(Element element) throws IOException {
-            int written = elements.size() + 1 - keptMin; // with the new one, as many as a page needs are left
+            // with the new element, the next page gets its minimum of elements
+            int written = elements.size() + 1 - keptMin;
             if (bytes + element.bytes() > output.pageSize() && written >= keptMin) {
                 write(written);
             }

@@ -1,11 +1,10 @@
 /**
- * Files of bbolt, the database that etcd keeps its data in: read and written in the order of their keys, with memory for
- * a path through the tree and one entry. Begin with {@link io.quorlite.bolt.BoltFile} and
- * {@link io.quorlite.bolt.BoltWriter}.
+ * Reads and writes files of bbolt, etcd's database, in key order. Memory use is limited to one path through the tree
+ * and one entry. Start with {@link io.quorlite.bolt.BoltFile} and {@link io.quorlite.bolt.BoltWriter}.
  *
- * <p>A file is pages of one size. The first two are metas, of which the newer valid one counts; it names the page where
- * the tree of buckets begins. A bucket is a tree of its own: branch pages with the first key of each page below, leaf
- * pages with entries. What is larger than a page goes on in those that follow it.
+ * <p>A file consists of pages of equal size. The first two are meta pages; the newer valid one points to the root page
+ * of the tree of buckets. Each bucket is a tree of its own: branch pages hold the first key of each child page, and
+ * leaf pages hold the entries. Content larger than a page overflows into the following pages.
  */
 @NullMarked
 package io.quorlite.bolt;

@@ -11,28 +11,30 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * What lies behind a file in the same one. Numbers are big-endian:
+ * The layout of a file that has other files (parts) appended to it. Numbers are big-endian, and sizes are in bytes:
  *
  * <pre>
- * the first file | the content of each part | directory | footer
- * directory  for each part: length of its name:2 | name in UTF-8 | length:8 | CRC-32C of the content:4
- * footer     parts:4 | length of the first file:8 | length of the directory:4 | CRC-32C of directory and footer up to here:4 | "QLBUNDLE"
+ * first file | content of each part | directory | footer
+ * directory  for each part: name length:2 | name in UTF-8 | length:8 | CRC-32C of the content:4
+ * footer     parts:4 | first file's length:8 | directory length:4 | CRC-32C of directory and footer up to here:4 |
+ * "QLBUNDLE"
  * </pre>
  *
- * <p>The first file alone is no bundle, and has nothing of this. Whoever reads one knows by the first file itself how long that
- * is: clients write what it ends with, and could make it end like a footer.
+ * <p>A file without parts has no directory and no footer. A reader must derive the first file's length from that file's
+ * own
+ * header, because clients control the last bytes of a database and could forge a footer.
  *
- * @param firstBytes how long the first file is
- * @param parts in their order, none for a file alone
+ * @param firstBytes the length of the first file
+ * @param parts the appended files in order; empty if there are none
  */
 public record Bundle(long firstBytes, List<Part> parts) {
-    /** As many databases as a member may have. */
+    /** The maximum number of SQL databases that a member may have. */
     public static final int PARTS_MAX = 1_000;
 
     static final int NAME_BYTES_MAX = 255;
     static final long MAGIC = 0x514C42554E444C45L; // QLBUNDLE
     static final int FOOTER_BYTES = 4 + 8 + 4 + 4 + 8;
-    static final int PART_BYTES = 2 + 8 + 4; // and the name
+    static final int PART_BYTES = 2 + 8 + 4; // excluding the name
     static final int BUFFER_BYTES = 1 << 16;
 
     public Bundle {
@@ -40,10 +42,11 @@ public record Bundle(long firstBytes, List<Part> parts) {
     }
 
     /**
-     * Reads what there is behind a file's first {@code firstBytes}; of the content nothing.
+     * Reads the directory of the parts that follow the file's first {@code firstBytes} bytes. Does not read their
+     * content.
      *
-     * @param end where that ends: the file may have something else behind it
-     * @throws DamagedBundleException if it makes no sense
+     * @param end the offset at which the bundle ends; other data may follow in the file
+     * @throws DamagedBundleException if the directory or footer is corrupt or missing
      */
     public static Bundle read(Path file, long firstBytes, long end) throws IOException {
         if (end == firstBytes) {
@@ -99,7 +102,7 @@ public record Bundle(long firstBytes, List<Part> parts) {
         return data.flip();
     }
 
-    /** Where the part with that number begins. */
+    /** Returns the file offset of the part with the given index. */
     private long offset(int number) {
         long offset = firstBytes;
         for (Part part : parts.subList(0, number)) {
@@ -109,10 +112,10 @@ public record Bundle(long firstBytes, List<Part> parts) {
     }
 
     /**
-     * Compares all parts with their checksums.
+     * Verifies the checksums of all parts.
      *
-     * @param step runs again and again meanwhile
-     * @throws DamagedBundleException if one was changed
+     * @param step called after each chunk
+     * @throws DamagedBundleException if a part is corrupt
      */
     public void verify(Path file, Runnable step) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
@@ -123,12 +126,13 @@ public record Bundle(long firstBytes, List<Part> parts) {
     }
 
     /**
-     * Makes files of the parts, durably, and leaves the first file alone. The last part goes first, and its room is given back
-     * before the next one takes some. What an interruption leaves is neither the one nor the other.
+     * Extracts all parts into synced files and truncates the bundle to its first file. Starts with the last part and
+     * truncates after each one, so that its disk space is free for the next. After an interruption the file is
+     * unusable.
      *
-     * @param targets by a part's name; what is there is written over
-     * @param step runs again and again meanwhile
-     * @throws DamagedBundleException if one was changed
+     * @param targets maps a part's name to its target file, which is overwritten
+     * @param step called after each chunk
+     * @throws DamagedBundleException if a part is corrupt
      */
     public void unpack(Path file, Function<String, Path> targets, Runnable step) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
@@ -143,10 +147,9 @@ public record Bundle(long firstBytes, List<Part> parts) {
     }
 
     /**
-     * Makes a file of one part, durably. The bundle stays as it is.
+     * Extracts one part into a synced file, without modifying the bundle.
      *
-     * @param name of a part that there is
-     * @throws DamagedBundleException if it was changed
+     * @throws DamagedBundleException if the part is missing or corrupt
      */
     public void extract(Path file, String name, Path target) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
@@ -178,7 +181,6 @@ public record Bundle(long firstBytes, List<Part> parts) {
         }
     }
 
-    /** The names of all parts. */
     public List<String> names() {
         List<String> names = new ArrayList<>();
         parts.forEach(part -> names.add(part.name()));

@@ -12,7 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;
 
-/** Puts files behind one that is there. What is not finished is no bundle. Not thread-safe. */
+/**
+ * Appends parts to an existing file. The file is not a valid bundle until {@link #finish} is called. Not thread-safe.
+ */
 public final class BundleWriter implements Closeable {
     private final FileChannel channel;
     private final long firstBytes;
@@ -25,8 +27,10 @@ public final class BundleWriter implements Closeable {
     }
 
     /**
-     * @param name another one for each
-     * @param step runs again and again meanwhile
+     * Appends a part.
+     *
+     * @param name must be unique in the bundle
+     * @param step called after each chunk
      */
     public void add(String name, InputStream content, Runnable step) throws IOException {
         int nameBytes = name.getBytes(StandardCharsets.UTF_8).length;
@@ -46,7 +50,7 @@ public final class BundleWriter implements Closeable {
         parts.add(new Part(name, length, (int) crc.getValue()));
     }
 
-    /** Makes it whole and durable. At least one was added. */
+    /** Writes the directory and footer and syncs the file. At least one part must have been added. */
     public void finish() throws IOException {
         if (parts.isEmpty()) {
             throw new IllegalStateException("a file alone is no bundle");

@@ -6,11 +6,15 @@ import java.nio.channels.FileChannel;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
-/** The bytes of a part, piece by piece. Stateless. */
+/** Reads and writes the content of a part in chunks. Stateless. */
 final class Content {
     private Content() {}
 
-    /** @throws DamagedBundleException after the last piece, if they are not what was put there */
+    /**
+     * Passes the content of a part to {@code pieces}, chunk by chunk.
+     *
+     * @throws DamagedBundleException after the last chunk, if the checksum does not match
+     */
     static void read(FileChannel channel, long offset, Part part, Consumer<ByteBuffer> pieces) throws IOException {
         CRC32C crc = new CRC32C();
         for (long done = 0; done < part.length(); ) {

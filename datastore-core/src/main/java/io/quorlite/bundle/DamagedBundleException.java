@@ -2,7 +2,7 @@ package io.quorlite.bundle;
 
 import java.io.IOException;
 
-/** What lies behind a file is cut off, or is not what was put there. */
+/** Thrown if the appended parts of a bundle are truncated or corrupt. */
 public final class DamagedBundleException extends IOException {
     private static final long serialVersionUID = 1;
 

@@ -7,11 +7,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;
 
-/** The binary form of what a bundle says of its parts; see {@link Bundle}. Stateless. */
+/** Encodes and decodes the directory of a {@link Bundle}. Stateless. */
 final class Directory {
     private Directory() {}
 
-    /** With the footer. */
+    /** Encodes the directory and the footer. */
     static ByteBuffer encode(long firstBytes, List<Part> parts) {
         int length = parts.stream()
                 .mapToInt(part -> Bundle.PART_BYTES + name(part).length)

@@ -1,8 +1,8 @@
 package io.quorlite.bundle;
 
 /**
- * A file that lies behind another.
+ * A file appended to the first file of a bundle.
  *
- * @param crc CRC-32C of its content
+ * @param crc the CRC-32C of the content
  */
 public record Part(String name, long length, int crc) {}

@@ -1,4 +1,7 @@
-/** One file with others behind it: databases that travel together. Begin with {@link io.quorlite.bundle.Bundle}. */
+/**
+ * Bundles: a file with other files appended to it, used to transfer several databases together. Start with
+ * {@link io.quorlite.bundle.Bundle}.
+ */
 @NullMarked
 package io.quorlite.bundle;
 

@@ -18,18 +18,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A member's directory, held by this process alone until it is closed.
+ * A member's data directory, locked exclusively by this process until it is closed.
  *
  * <pre>
- * lock       locked while a process has the directory open; contains its pid
- * VERSION    the format of what is in here; 2 where the cluster may have what version 0.1 does not understand
- * identity   {@link MemberIdentity}; identity.before-ID is one that held before {@link Survivor}
- * raft/      log and votes
- * db/        the SQLite database
- * reserve    {@link SpaceReserve}: only takes up room, to be given back when the disk is full
- * removed    that the member was removed from its cluster, and how it heard of it; it is not opened any more
- * founding   there in a first member of a cluster until that has its version
- * staging/   databases on their way to or from other members
+ * lock      locked while a process has the directory open; contains its pid
+ * VERSION   the directory format; 2 if the cluster may use features that version 0.1 does not support
+ * identity  {@link MemberIdentity}; identity.before-ID is the identity before a {@link Survivor} recovery
+ * raft/     the Raft log and vote
+ * db/       the SQLite database
+ * reserve   {@link SpaceReserve}: occupies disk space that is released when the disk is full
+ * removed   present if the member was removed from its cluster, and says how it learned that; prevents opening
+ * founding  present in an initial member until the cluster version is set
+ * staging/  snapshots being sent to or received from other members
  * </pre>
  */
 public final class DataDirectory implements AutoCloseable {
@@ -44,7 +44,7 @@ public final class DataDirectory implements AutoCloseable {
     private boolean closed; // guarded by this
     private volatile boolean founding;
     private volatile boolean beyondFormat1;
-    private MemberIdentity identity; // changes only while nothing else runs on the directory
+    private MemberIdentity identity; // changes only while nothing else uses the directory
 
     private DataDirectory(Path root, DirectoryLock lock, MemberIdentity identity) throws IOException {
         this.root = root;
@@ -55,13 +55,12 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Opens a member's directory for its start, and makes it where it is missing.
+     * Opens the data directory of a starting member, and creates it if it is missing.
      *
-     * @throws IllegalArgumentException if {@code settings} contradict themselves
-     * @throws IOException if another process has it, if it belongs to another
-     *     member or cluster, or if it cannot be read
+     * @throws IllegalArgumentException if {@code settings} are inconsistent
+     * @throws IOException if the directory is locked, belongs to another member or cluster, or cannot be read
      */
-    @SuppressWarnings("resource") // the lock belongs to the directory from here on
+    @SuppressWarnings("resource") // the returned directory owns the lock
     public static DataDirectory open(Path directory, MemberSettings settings) throws IOException {
         MemberIdentity configured = MemberIdentity.of(settings);
         Path root = located(directory);
@@ -84,11 +83,11 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Opens the directory of a member that does not run, as it is.
+     * Opens the existing data directory of a stopped member.
      *
-     * @throws IOException if a process has it, or if no member's data is in it
+     * @throws IOException if the directory is locked or contains no member's data
      */
-    @SuppressWarnings("resource") // the lock belongs to the directory from here on
+    @SuppressWarnings("resource") // the returned directory owns the lock
     static DataDirectory openStopped(Path directory) throws IOException {
         Path root = located(directory);
         if (!Files.exists(root.resolve("VERSION")) || !Files.exists(root.resolve("identity"))) {
@@ -109,8 +108,10 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * To the JVM a file's name is in the character set of the locale that it was started with, to SQLite in UTF-8. Where
-     * these differ, and there is more than ASCII in a name, they would mean different files.
+     * Returns the absolute, normalized path after checking that SQLite can open it. The JVM encodes file names in its
+     * locale's charset, and SQLite in UTF-8.
+     *
+     * @throws IOException if the two charsets differ and the path is not ASCII, so that it would denote different files
      */
     public static Path located(Path directory) throws IOException {
         String name = (directory.isAbsolute() ? "" : System.getProperty("user.dir") + "/") + directory;
@@ -126,12 +127,12 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Makes the directory of a member whose database comes from elsewhere. Its identity comes last: what an interruption
-     * leaves has none, and is not opened.
+     * Creates a data directory with a database that {@code filling} supplies. The identity file is written last, so an
+     * incomplete directory cannot be opened.
      *
-     * @throws IOException if a process has it, or there is data in it
+     * @throws IOException if the directory is locked or already contains data
      */
-    @SuppressWarnings("resource") // the lock belongs to the directory from here on
+    @SuppressWarnings("resource") // the returned directory owns the lock
     static DataDirectory create(Path directory, MemberIdentity identity, StoppedDirectory.Filling filling)
             throws IOException {
         Path root = located(directory);
@@ -158,12 +159,12 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    /** Keeps the identity beside the one that is to follow. */
+    /** Saves the current identity as {@code identity.before-CLUSTERID}, before it is replaced. */
     void keepIdentity() throws IOException {
         DurableFile.replace(root.resolve("identity.before-" + hex(identity.clusterId())), identity.encode());
     }
 
-    /** Makes this the directory of {@code next}, durably. */
+    /** Durably replaces the directory's identity with {@code next}. */
     void become(MemberIdentity next) throws IOException {
         DurableFile.replace(root.resolve("identity"), next.encode());
         identity = next;
@@ -177,40 +178,42 @@ public final class DataDirectory implements AutoCloseable {
         return root;
     }
 
-    /** What is given back when the disk is full. */
+    /** Returns the reserve file, whose space is released when the disk is full. */
     public SpaceReserve reserve() {
         return new SpaceReserve(root);
     }
 
-    /** The directory of log and votes. */
+    /** Returns the directory of the Raft log and the vote file. */
     public Path raft() {
         return root.resolve("raft");
     }
 
-    /** The file of the SQLite database. */
+    /** Returns the SQLite file of the key-value store. */
     public Path database() {
         return root.resolve("db").resolve("quorlite.db");
     }
 
-    /** Where the files of SQL databases are, if there are any. */
+    /** Returns the directory of the SQL database files, which may not exist. */
     public Path sqlDatabases() {
         return DatabaseFiles.numberedBeside(database());
     }
 
     /**
-     * For copies of databases, which become the database by a new name where both are on one file system. The log
-     * cleans it at start.
+     * Returns the directory for snapshots in transit. A snapshot is installed by renaming it, if it is on the
+     * database's file system. The Raft layer empties the directory at startup.
      */
     public Path staging() {
         return root.resolve("staging");
     }
 
-    /** Whoever wants the directory from now on is told that it is about to be free. */
+    /**
+     * Marks the lock as about to be released. Later attempts to open the directory report that in their error message.
+     */
     public void closing() {
         lock.closing();
     }
 
-    /** Gives the directory to whoever wants it; nothing may write to it any more. */
+    /** Releases the lock. Nothing may write to the directory afterwards. */
     @Override
     public synchronized void close() throws IOException {
         closed = true;
@@ -245,10 +248,14 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    /** Makes the directory one that is not opened any more. */
+    /**
+     * Records that the member was removed from its cluster, so that the directory can no longer be opened.
+     *
+     * @param how how the member learned of its removal
+     */
     public synchronized void markRemoved(String how) {
         if (closed) {
-            return; // it may be another's by now; the other members refuse this one
+            return; // another process may own the directory by now; the peers reject this member anyway
         }
         try {
             DurableFile.replace(root.resolve(REMOVED), (how + "\n").getBytes(StandardCharsets.UTF_8));
@@ -261,20 +268,24 @@ public final class DataDirectory implements AutoCloseable {
         DurableFile.replace(root.resolve(FOUNDING), new byte[0]);
     }
 
-    /** Whether this is the directory of a first member of a cluster that has no version yet, as far as is known here. */
+    /**
+     * Returns whether this is an initial member of a cluster whose cluster version is not set yet, as far as this
+     * member knows.
+     */
     public boolean isFounding() {
         return founding;
     }
 
-    /** Whether the cluster may use what version 0.1 does not understand, as far as is known here. */
+    /** Returns whether the cluster may use features that version 0.1 does not support, as far as this member knows. */
     public boolean isBeyondFirst() {
         return beyondFormat1;
     }
 
     /**
-     * The cluster has its version.
+     * Records that the cluster version is set.
      *
-     * @param beyondFirst whether it may use what version 0.1 does not understand, which must not open this any more
+     * @param beyondFirst whether the cluster may use features that version 0.1 does not support; if so, 0.1 can no
+     *     longer open this directory
      */
     public synchronized void versionGiven(boolean beyondFirst) {
         if (closed || (!founding && beyondFormat1 == beyondFirst)) {
@@ -299,7 +310,7 @@ public final class DataDirectory implements AutoCloseable {
             if (hasFiles(root.resolve("raft")) || hasFiles(root.resolve("db"))) {
                 throw new IOException("the data directory " + root + " has data in it but no identity file");
             }
-            configured.self(); // a newcomer without an address is told so before it has an identity
+            configured.self(); // throws for a joining member without an address, before an identity is stored
             if (settings.invitation() == null) {
                 markFounding(root);
             }
@@ -309,7 +320,7 @@ public final class DataDirectory implements AutoCloseable {
         MemberIdentity stored = MemberIdentity.decode(Files.readAllBytes(file));
         requireSame(root, "cluster token", stored.clusterToken(), configured.clusterToken());
         requireSame(root, "member name", stored.name(), configured.name());
-        if (!settings.peers().isEmpty()) { // without them the stored ones hold
+        if (!settings.peers().isEmpty()) { // without configured peers, the stored ones apply
             requireSame(root, "cluster", describeCluster(stored), describeCluster(configured));
             requireSame(root, "member id", hex(stored.memberId()), hex(configured.memberId()));
         } else if (settings.invitation() != null) {
@@ -319,7 +330,10 @@ public final class DataDirectory implements AutoCloseable {
         return addressed(file, stored, settings.advertised());
     }
 
-    /** What a member is told of its own address holds from now on, also at starts that do not say it. */
+    /**
+     * Stores a changed advertised address in the identity file, so that it also applies to later starts that do not
+     * configure one.
+     */
     private static MemberIdentity addressed(Path file, MemberIdentity stored, @Nullable PeerAddress advertised)
             throws IOException {
         if (advertised == null || advertised.equals(stored.address())) {
@@ -355,7 +369,10 @@ public final class DataDirectory implements AutoCloseable {
         DurableFile.syncDirectory(root);
     }
 
-    /** Keys and values are nobody else's to read; also those of a directory that an older build made. */
+    /**
+     * Creates a directory if needed and restricts it to its owner. Also corrects the permissions of directories that
+     * older versions created.
+     */
     private static void makePrivate(Path directory) throws IOException {
         Files.createDirectories(directory);
         if (directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {

@@ -2,7 +2,10 @@ package io.quorlite.directory;
 
 import java.io.IOException;
 
-/** A process has the directory: its member runs, starts or stops, or somebody else works on it. */
+/**
+ * Thrown if the data directory is locked, because its member is running, starting or stopping, or because a tool is
+ * using it.
+ */
 public final class DirectoryInUseException extends IOException {
     private static final long serialVersionUID = 1;
 

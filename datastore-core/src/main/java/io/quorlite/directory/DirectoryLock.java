@@ -18,13 +18,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The right to work on a member's directory: one holder at a time, among all processes and within each. Nothing else
- * opens the file {@code lock} in it, also not to read it. Thread-safe.
+ * An exclusive lock on a data directory, both across processes and within one. No other code may open the file
+ * {@code lock}, not even for reading. Thread-safe.
  *
- * <p>The system takes all of a process's locks on a file back when the process closes <em>any</em> descriptor of that
- * file. So a second attempt must not open it at all while this process holds it. Who does is noted in the system
- * properties, the one table that the class loaders of a process share, under the number of the file, which is the same
- * through links and other spellings of a path.
+ * <p>The operating system releases all of a process's locks on a file when the process closes <em>any</em> descriptor
+ * of that file. A second attempt in the same process must therefore not open the file. Held locks are registered in the
+ * system properties, the only map that all class loaders share. The key is the file key (inode), which is independent
+ * of links and of how the path is written.
  */
 public final class DirectoryLock implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(DirectoryLock.class);
@@ -32,12 +32,12 @@ public final class DirectoryLock implements AutoCloseable {
     private static final String HELD = "held";
     private static final String CLOSING = "closing";
 
-    /** Like the table, one for all class loaders. */
+    /** A monitor that all class loaders share, like the system properties. */
     private static final Object PROCESS = Runtime.getRuntime();
 
     /**
-     * Files that somebody in this process had locked without a note, as builds before the table did: what was opened to
-     * find that out stays open, one descriptor for each file. Guarded by {@link #PROCESS}.
+     * Channels of lock files that this process turned out to hold without a system property, as older builds do.
+     * Closing a channel would release that lock, so one descriptor per file stays open. Guarded by {@link #PROCESS}.
      */
     private static final Map<String, FileChannel> NEVER_CLOSED = new HashMap<>();
 
@@ -51,10 +51,10 @@ public final class DirectoryLock implements AutoCloseable {
     }
 
     /**
-     * Takes the lock of a directory that exists.
+     * Locks an existing directory.
      *
-     * @throws DirectoryInUseException if it is held; the message says by whom
-     * @throws IOException if it cannot be taken
+     * @throws DirectoryInUseException if the lock is held; the message names the holder
+     * @throws IOException if locking fails
      */
     public static DirectoryLock take(Path directory) throws IOException {
         synchronized (PROCESS) {
@@ -91,7 +91,7 @@ public final class DirectoryLock implements AutoCloseable {
         }
     }
 
-    /** Whoever asks for the lock from now on is told that its holder is about to go. */
+    /** Marks the lock as about to be released. Later attempts in this process report that in their error message. */
     void closing() {
         synchronized (PROCESS) {
             if (!released) {
@@ -127,15 +127,15 @@ public final class DirectoryLock implements AutoCloseable {
     }
 
     /**
-     * For the words of a refusal only: a full disk may refuse it. The file keeps
-     * its length, and with it its place on the disk.
+     * Writes this process's pid to the lock file. The pid is only used in error messages, so a failure on a full disk
+     * is ignored. The fixed width means that overwriting it needs no new disk block.
      */
     private static void writeHolder(FileChannel channel) throws IOException {
         byte[] pid = String.format("%-19d\n", ProcessHandle.current().pid()).getBytes(StandardCharsets.US_ASCII);
         try {
             channel.write(ByteBuffer.wrap(pid), 0);
         } catch (IOException e) {
-            if (!channel.isOpen()) { // by an interrupt, and the lock with it
+            if (!channel.isOpen()) { // an interrupt closed the channel, which released the lock
                 throw e;
             }
             log.debug("cannot note who holds the lock", e);

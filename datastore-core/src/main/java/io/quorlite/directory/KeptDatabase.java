@@ -11,20 +11,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A copy of a member's database, to be had again where a newer program cannot go on with it. Log and vote are never part of
- * it: a member that forgets what it acknowledged may help to lose it. The log brings the copy up to date, as after a loss of
- * power, as long as it reaches back so far. Stateless.
+ * Saves and restores a copy of a member's database, for rolling back a failed upgrade. The Raft log and vote are never
+ * rolled back, because a member that forgets entries it acknowledged can cause data loss. Replaying the log brings the
+ * copy up to date, as after a power failure, if the log reaches back far enough. Stateless.
  */
 final class KeptDatabase {
     private static final Logger log = LoggerFactory.getLogger(KeptDatabase.class);
     private static final String DATABASE = "quorlite.db";
 
-    /** The log's record of how far the database is durable: one that is ahead of the copy would contradict it. */
+    /**
+     * The file name of the snapshot record, which states up to which index the database is durable. The record must not
+     * be ahead of the restored database.
+     */
     private static final String RECORD = "snapshot";
 
     private KeptDatabase() {}
 
-    /** @param directory is empty */
+    /**
+     * Copies the database and the snapshot record.
+     *
+     * @param directory the target, which must be empty
+     */
     static void keep(DataDirectory data, Path directory) throws IOException {
         SqliteStore.copyStopped(data.database(), directory.resolve(DATABASE));
         Path snapshot = data.raft().resolve(RECORD);
@@ -34,8 +41,8 @@ final class KeptDatabase {
     }
 
     /**
-     * Returns false, and has changed nothing, where the log does not have all that the copy lacks: it begins behind it, or
-     * ends before what the database has applied.
+     * Replaces the database with the saved copy. Returns false without changing anything if the log cannot bring the
+     * copy up to date: the log starts after the copy's next index, or ends before the current database's applied index.
      */
     static boolean putBack(DataDirectory data, Path directory) throws IOException {
         Path snapshot = directory.resolve(RECORD);
@@ -55,7 +62,7 @@ final class KeptDatabase {
         Path copy = data.staging().resolve("kept.db");
         Files.deleteIfExists(copy);
         Files.copy(directory.resolve(DATABASE), copy);
-        // The record goes first: a database that is ahead of it is an ordinary thing.
+        // Restore the snapshot record first: a database that is ahead of its record is a valid state.
         if (kept < StoppedMember.recordIndex(data.raft().resolve(RECORD))) {
             if (kept == 0) {
                 DurableFile.delete(data.raft().resolve(RECORD));
@@ -67,7 +74,10 @@ final class KeptDatabase {
         return true;
     }
 
-    /** 0 where that cannot be read: what is in the log is all that is left then. */
+    /**
+     * Returns the database's applied index, or 0 if the database is unreadable, in which case only the log's content
+     * can be recovered.
+     */
     private static long applied(DataDirectory data) {
         try {
             StorePosition position = SqliteStore.position(data.database());

@@ -11,24 +11,27 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who a data directory belongs to: decided at the first start, stored, never recomputed. The file is text, closed by a
- * CRC-32C over all that precedes it:
+ * The member and cluster that a data directory belongs to. Determined at the first start, stored, and never recomputed.
+ * The file is
+ * text, and ends with a CRC-32C of all preceding lines:
  *
  * <pre>
- * cluster-id 8f1c…        16 hexadecimal digits
+ * cluster-id 8f1c…                     16 hexadecimal digits
  * cluster-token quorlite-cluster
  * member-id 03d2…
  * name n1
- * member 03d2… n1 10.0.0.1:2380 voter      one line for each initial member
- * address 10.0.0.1:2380                    where the others reach this one, if that was said without the lines above
- * survivor pending                         while log and database are still to be made those of the only member left
+ * member 03d2… n1 10.0.0.1:2380 voter  one line for each initial member
+ * address 10.0.0.1:2380                the advertised peer address, if it was configured separately
+ * survivor pending                     while the conversion to a single-node cluster is incomplete
  * crc32c 5a0b11fe
  * </pre>
  *
- * @param initialMembers what the group was formed of, by name; later changes are the log's affair. None for a newcomer,
- *     which was invited to a group that ran already
- * @param address what goes before its address among the initial members; null where that holds
- * @param survivorPending see {@link Survivor}
+ * @param initialMembers the members that founded the cluster, sorted by name; later changes are in the Raft log. Empty
+ * for a
+ *     member that joined a running cluster
+ * @param address the advertised peer address, which overrides the one in {@code initialMembers}; null if there is no
+ * override
+ * @param survivorPending whether {@link Survivor} still has to convert the database and log
  */
 public record MemberIdentity(
         long clusterId,
@@ -46,7 +49,7 @@ public record MemberIdentity(
         initialMembers = List.copyOf(initialMembers);
     }
 
-    /** What {@code settings} say of this member, as if for a first start. */
+    /** Creates the identity that {@code settings} would give a member at its first start. */
     static MemberIdentity of(MemberSettings settings) {
         requireWord("name", settings.name());
         requireWord("cluster token", settings.clusterToken());
@@ -69,7 +72,8 @@ public record MemberIdentity(
     }
 
     /**
-     * A node of its own has nobody to agree with on ids, and must not be taken for another such node: they are drawn.
+     * Creates the identity of a single-node cluster. The IDs are random: no peer has to derive them, and two such
+     * clusters must not be confused.
      */
     private static MemberIdentity ofItsOwn(MemberSettings settings) {
         SecureRandom random = new SecureRandom();
@@ -96,7 +100,7 @@ public record MemberIdentity(
     }
 
     private static long drawn(SecureRandom random) {
-        return Math.max(1, random.nextLong() >>> 1); // positive, as some clients keep ids in signed numbers
+        return Math.max(1, random.nextLong() >>> 1); // positive, because some clients store IDs as signed integers
     }
 
     private static void requireWord(String what, String value) {
@@ -106,7 +110,7 @@ public record MemberIdentity(
         }
     }
 
-    /** This member, at the address it was told last. */
+    /** Returns this member with its most recently configured peer address. */
     public Member self() {
         PeerAddress told = address;
         if (told == null) {
@@ -120,7 +124,10 @@ public record MemberIdentity(
         return new Member(memberId, name, told, false);
     }
 
-    /** Whether this member has a network: it was formed with others, invited by them, or told where they reach it. */
+    /**
+     * Returns whether this member needs peer networking: it founded the cluster with other members, joined one, or has
+     * an advertised address.
+     */
     public boolean networked() {
         return address != null || initialMembers.size() != 1;
     }
@@ -129,7 +136,10 @@ public record MemberIdentity(
         return new MemberIdentity(clusterId, clusterToken, memberId, name, initialMembers, told, survivorPending);
     }
 
-    /** The same member as the only one of another cluster, in a directory whose log and database do not know yet. */
+    /**
+     * Returns this identity as the only member of a new cluster, marked to show that the log and database are not
+     * converted yet.
+     */
     MemberIdentity ofSurvivor(long newClusterId) {
         Member self = self();
         return new MemberIdentity(
@@ -142,7 +152,7 @@ public record MemberIdentity(
                 true);
     }
 
-    /** Log and database know now. */
+    /** Returns this identity marked to show that the log and database have been converted to the new cluster. */
     MemberIdentity survivorDone() {
         return new MemberIdentity(clusterId, clusterToken, memberId, name, initialMembers, address, false);
     }
@@ -169,7 +179,11 @@ public record MemberIdentity(
         return text.toString().getBytes(StandardCharsets.UTF_8);
     }
 
-    /** @throws IOException if {@code file} is not what {@link #encode} wrote */
+    /**
+     * Parses an identity file.
+     *
+     * @throws IOException if {@code file} is corrupt or has an unknown format
+     */
     static MemberIdentity decode(byte[] file) throws IOException {
         String text = new String(file, StandardCharsets.UTF_8);
         int end = text.lastIndexOf(CHECKSUM);
@@ -220,7 +234,7 @@ public record MemberIdentity(
         return line.substring(label.length());
     }
 
-    /** An id as it is written for people, and in names. */
+    /** Formats an ID as 16 hexadecimal digits, for messages and file names. */
     public static String hex(long id) {
         return String.format("%016x", id);
     }

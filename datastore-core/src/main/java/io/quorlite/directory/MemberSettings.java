@@ -6,12 +6,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who a member is, as far as whoever starts it says so.
+ * The configured identity of a member.
  *
- * @param peers the initial members, this one among them by its name, where it is one of several; ids of 0 are derived
- * @param listen where a member without peers listens; with them its address is among theirs
- * @param advertised where the others reach this member, where that is said apart
- * @param invitation what a newcomer was told; for a first start without peers
+ * @param peers the initial members of a multi-node cluster, including this member's name; an ID of 0 is derived from
+ *     the configuration
+ * @param listen the peer address if {@code peers} is empty; otherwise the address comes from {@code peers}
+ * @param advertised the address at which peers reach this member; null if it is not configured separately
+ * @param invitation the IDs assigned to a joining member, for a first start without peers; null otherwise
  */
 public record MemberSettings(
         String name,
@@ -20,6 +21,6 @@ public record MemberSettings(
         PeerAddress listen,
         @Nullable PeerAddress advertised,
         @Nullable Invitation invitation) {
-    /** The ids that a running group has given. */
+    /** The cluster ID and member ID that a running cluster assigned to a joining member. */
     public record Invitation(long clusterId, long memberId) {}
 }

@@ -8,15 +8,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Where SQLite's and Netty's native libraries are unpacked to be loaded. By themselves both take the JVM's temporary
- * directory, which hardened hosts mount {@code noexec}: there the first store would not open, and Unix sockets would be
- * missing. A store that is opened then has them unpacked in the directory that the system property
- * {@code quorlite.native.directory} names, or in the {@code cache} of its own, whichever allows execution. Thread-safe.
+ * Chooses the directory into which SQLite and Netty unpack their native libraries. Both default to the JVM's temporary
+ * directory, which hardened hosts mount {@code noexec}; the store would then fail to open, and Unix sockets would be
+ * unavailable. In that case, opening a store selects the directory in the system property
+ * {@code quorlite.native.directory} or the data directory's {@code cache}, whichever allows execution. Thread-safe.
  *
- * <p>The libraries are the process's, and loaded once: what is said here afterwards changes nothing.
+ * <p>The libraries are loaded once per process, so later calls have no effect.
  */
 public final class NativeLibraries {
-    /** What the two look at, each when it is first used. */
+    /** The system properties from which SQLite and Netty read their unpack directory on first use. */
     private static final List<String> PROPERTIES =
             List.of("org.sqlite.tmpdir", "io.grpc.netty.shaded.io.netty.native.workdir");
 
@@ -26,8 +26,8 @@ public final class NativeLibraries {
     private NativeLibraries() {}
 
     /**
-     * Has the libraries unpacked in {@code directory}, which is made where it is missing. To be called before the first
-     * store is opened; what the JVM's command line says of one of them stays.
+     * Sets the unpack directory, and creates it if it is missing. Must be called before the first store is opened. Does
+     * not override a system property that is already set.
      */
     public static void unpackIn(Path directory) throws IOException {
         Path made = made(directory.toAbsolutePath());
@@ -38,7 +38,10 @@ public final class NativeLibraries {
         }
     }
 
-    /** The same where nobody has said anything, and nothing in the temporary directory can be executed. */
+    /**
+     * Selects an unpack directory that allows execution, unless one is already configured or the temporary directory
+     * allows execution.
+     */
     static synchronized void unpackWhereAllowed(Path cache) throws IOException {
         boolean told = PROPERTIES.stream().allMatch(property -> System.getProperty(property) != null);
         Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
@@ -59,12 +62,18 @@ public final class NativeLibraries {
                 PREFERRED);
     }
 
-    /** It may be a link to a directory, which the JDK 17 does not take for one that is there. */
+    /**
+     * Creates the directory if it is missing. Checks first, because JDK 17's {@code createDirectories} fails on a
+     * symbolic link to a directory.
+     */
     private static Path made(Path directory) throws IOException {
         return Files.isDirectory(directory) ? directory : Files.createDirectories(directory);
     }
 
-    /** The system denies it for every file of a {@code noexec} mount, whatever the file's own permissions. */
+    /**
+     * Returns whether files in the directory can be executed. A {@code noexec} mount denies execution regardless of a
+     * file's permissions.
+     */
     static boolean allowsExecution(Path directory) {
         try {
             Path file = Files.createTempFile(made(directory), "quorlite", ".x");

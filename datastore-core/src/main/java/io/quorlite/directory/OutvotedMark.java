@@ -8,15 +8,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * A mark beside a database that is known to be wrong, though all its checksums are right: it is not used again, even where
- * the member restarts before it has another. In another cluster it says nothing, as nobody there knows better.
+ * A marker file for a database that has diverged from the majority although its checksums are valid. It keeps the
+ * database from being used again, even if the member restarts before it has received a snapshot. The marker applies
+ * only to the cluster that set it, because a new cluster has no better replica.
  */
 public record OutvotedMark(Path file, String cluster) {
     public static OutvotedMark of(Path database, long clusterId) {
         return new OutvotedMark(DatabaseFiles.sibling(database, ".outvoted"), MemberIdentity.hex(clusterId));
     }
 
-    /** What is wrong with a database that has the mark. */
+    /** Returns the exception that reports a marked database as diverged. */
     public static CorruptDatabaseException damage() {
         return new CorruptDatabaseException("it has applied something else than most members");
     }
@@ -29,7 +30,7 @@ public record OutvotedMark(Path file, String cluster) {
         return Files.exists(file) && Files.readString(file).equals(cluster);
     }
 
-    /** There is another database. */
+    /** Deletes the marker after the database has been replaced. */
     public void clear() throws IOException {
         DurableFile.delete(file);
     }

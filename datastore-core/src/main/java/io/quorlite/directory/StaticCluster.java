@@ -10,13 +10,13 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Gives the members of a statically configured cluster their ids. Every member derives the same ones from the same
- * configuration, as in etcd: from the cluster token, names and peer addresses. Pure.
+ * Derives the IDs of a statically configured cluster and its members. As in etcd, every member derives the same IDs
+ * from the cluster token, names and peer addresses. Does no I/O.
  */
 final class StaticCluster {
     private StaticCluster() {}
 
-    /** {@code members} by name, each with an id: its own where it has one, else a derived one. */
+    /** Returns {@code members} sorted by name, with a derived ID for each member whose ID is 0. */
     static List<Member> identify(String token, List<Member> members) {
         List<Member> identified = new ArrayList<>();
         for (Member member : members) {
@@ -27,7 +27,7 @@ final class StaticCluster {
         return List.copyOf(identified);
     }
 
-    /** The cluster's id, never 0. */
+    /** Derives the cluster ID, which is never 0. */
     static long clusterId(String token, List<Member> members) {
         StringBuilder text = new StringBuilder("cluster\n").append(token);
         members.stream()

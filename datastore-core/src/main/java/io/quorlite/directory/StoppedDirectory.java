@@ -11,8 +11,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The directory of a member that does not run: the one door for all that is done to such a directory. While it is open
- * no member starts there, and nobody else works on it. For one thread.
+ * The entry point for all offline operations on the data directory of a stopped member. While it is open, no member or
+ * other tool can open the directory. Not thread-safe.
  */
 public final class StoppedDirectory implements AutoCloseable {
     private final DataDirectory data;
@@ -22,28 +22,32 @@ public final class StoppedDirectory implements AutoCloseable {
     }
 
     /**
-     * Opens a directory as it is, and changes nothing in it.
+     * Opens an existing data directory without changing its data.
      *
-     * @throws DirectoryInUseException if a process has it
-     * @throws IOException if no member's data is in it, or if it cannot be read
+     * @throws DirectoryInUseException if the directory is locked
+     * @throws IOException if the directory contains no member's data, or cannot be read
      */
     public static StoppedDirectory open(Path directory) throws IOException {
         return new StoppedDirectory(DataDirectory.openStopped(directory));
     }
 
-    /** Puts a database where there is none. */
+    /** Supplies the database of a new data directory. */
     @FunctionalInterface
     public interface Filling {
-        /** @param database does not exist; is durable when this returns */
+        /**
+         * Creates the database file.
+         *
+         * @param database does not exist yet; must be synced before this method returns
+         */
         void put(Path database) throws IOException;
     }
 
     /**
-     * Makes the directory of a member that is the only one of a new cluster, over a database that comes from elsewhere.
-     * Interrupted, it leaves a directory that no member opens.
+     * Creates the data directory of a new single-node cluster, with the database that {@code filling} supplies. After
+     * an interruption, no member can open the directory.
      *
-     * @param settings without peers or invitation
-     * @throws IOException if a process has the directory, or there is data in it
+     * @param settings must have no peers and no invitation
+     * @throws IOException if the directory is locked or already contains data
      */
     public static StoppedDirectory create(Path directory, MemberSettings settings, Filling filling) throws IOException {
         if (!settings.peers().isEmpty() || settings.invitation() != null) {
@@ -65,10 +69,10 @@ public final class StoppedDirectory implements AutoCloseable {
     }
 
     /**
-     * How far the member has come; changes nothing. A leader that was killed may have applied what its own log was
-     * still to get: that counts, as {@link #formNewGroup} keeps it.
+     * Returns the member's Raft position without changing anything. A killed leader may have applied entries that were
+     * not yet in its own log. Those entries count, because {@link #formNewGroup} keeps them.
      *
-     * @throws IOException if log or database cannot be read or are damaged
+     * @throws IOException if the log or database is unreadable or corrupt
      */
     public StoppedMember.Position position() throws IOException {
         StoppedMember.Position logged = Survivor.log(data).position();
@@ -77,7 +81,7 @@ public final class StoppedDirectory implements AutoCloseable {
             return logged;
         }
         if (!isFurther(applied, logged)) {
-            // What was applied had been committed, whatever the log of a member that was killed has noted.
+            // Applied entries were committed, even if a killed member's log recorded a lower commit index.
             return new StoppedMember.Position(
                     logged.term(),
                     logged.lastTerm(),
@@ -90,9 +94,9 @@ public final class StoppedDirectory implements AutoCloseable {
     }
 
     /**
-     * The newest revision that the member has applied; 0 if none.
+     * Returns the newest revision that the member has applied, or 0 if there is none.
      *
-     * @throws IOException if the database cannot be read or is damaged
+     * @throws IOException if the database is unreadable or corrupt
      */
     public long revision() throws IOException {
         StorePosition applied = SqliteStore.position(data.database());
@@ -105,8 +109,9 @@ public final class StoppedDirectory implements AutoCloseable {
     }
 
     /**
-     * How many entries the log has behind what the database has applied, at most; others may never have got them. One that was
-     * killed had yet to write its last second there; it does that when it starts.
+     * Returns the number of log entries after the database's applied index. This is an upper bound on the entries that
+     * other members may never have received: a killed member had not yet written its last second of applied entries to
+     * the database, and replays them at startup.
      */
     public long onlyInLog() throws IOException {
         StorePosition applied = SqliteStore.position(data.database());
@@ -115,7 +120,10 @@ public final class StoppedDirectory implements AutoCloseable {
         return entries[0];
     }
 
-    /** Whether most members had other data, for certain, and this member was not given it before it stopped. */
+    /**
+     * Returns whether the database was proven to have diverged from the majority, and the member stopped before it
+     * received a snapshot.
+     */
     public boolean isOutvoted() throws IOException {
         return OutvotedMark.of(data.database(), identity().clusterId()).isSet();
     }
@@ -126,36 +134,38 @@ public final class StoppedDirectory implements AutoCloseable {
     }
 
     /**
-     * Makes the member the only one of a new cluster, with all that is in its log. Until the new identity is in place
-     * the directory is as it was; from then on it is of the new cluster, also if the rest is interrupted: it is done by
-     * the next call with the same id, or the next start. The old identity stays beside the new one.
+     * Makes the member the only member of a new cluster, keeping all entries in its log. Writing the new identity is
+     * the commit point: before it, the directory is unchanged; after it, the next start or the next call with the same
+     * ID completes an interrupted conversion. The old identity file is kept next to the new one.
      *
-     * @throws IOException if what is in the directory cannot be read or is damaged
+     * @throws IOException if the directory's content is unreadable or corrupt
      */
     public void formNewGroup(long newClusterId) throws IOException {
         formNewGroup(newClusterId, step -> {});
     }
 
-    /** For tests, which stop between steps. */
+    /**
+     * Forms a new single-node cluster and calls {@code checkpoint} between the steps, so that tests can interrupt it.
+     */
     void formNewGroup(long newClusterId, Survivor.Checkpoint checkpoint) throws IOException {
         Survivor.formNewGroup(data, newClusterId, checkpoint);
     }
 
     /**
-     * Keeps a copy of the database, for the case that a newer program cannot go on with it. Takes time and room with its
-     * size.
+     * Saves a copy of the database for rolling back a failed upgrade. Needs time and disk space in proportion to the
+     * database's size.
      *
-     * @param directory is empty
+     * @param directory the target, which must be empty
      */
     public void keepDatabase(Path directory) throws IOException {
         KeptDatabase.keep(data, directory);
     }
 
     /**
-     * Puts such a copy into the place of the database. Log and vote stay: the log brings it up to date. Interrupted, it can be
-     * done again.
+     * Replaces the database with the copy saved by {@link #keepDatabase}. The Raft log and vote are kept, and replaying
+     * the log brings the copy up to date. Can be retried after an interruption.
      *
-     * @return false if the log does not reach back so far; nothing was changed then
+     * @return false, with nothing changed, if the log lacks entries that the copy needs
      */
     public boolean putBackDatabase(Path directory) throws IOException {
         return KeptDatabase.putBack(data, directory);

@@ -10,16 +10,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The keys' store counts the rounds of each SQL database, and a survivor's may be wrong in both directions:
+ * Corrects the commit group counts when a member becomes a single-node cluster. The key-value store counts the commit
+ * groups of each SQL database, and that count can be wrong in either direction:
  *
  * <ul>
- *   <li>A leader that was killed did rounds that its followers had, and neither its own log nor its keys were written yet. The
- *       database keeps them. By the old count each later round would be one that comes too early, and would never be counted.
- *   <li>A survivor whose keys are further than its log begins a new one, and its SQL databases may be behind both: they take from
- *       the old log what they can. What they lack then nobody has any more, and they go on without it.
+ *   <li>Too low: a killed leader committed groups that its followers had stored, but that had not reached its own log
+ *       or key-value store. The SQL database keeps them. With the old count, every later group would appear out of
+ *       sequence and would never be counted.
+ *   <li>Too high: if the key-value store is ahead of the log, the member starts a new log, and its SQL databases may
+ *       lag behind both. They apply what the old log has. The remaining groups are lost, and the databases continue
+ *       without them.
  * </ul>
  *
- * <p>May be done again. Stateless.
+ * <p>Idempotent and stateless.
  */
 final class SurvivingRounds {
     private static final Logger log = LoggerFactory.getLogger(SurvivingRounds.class);
@@ -28,7 +31,7 @@ final class SurvivingRounds {
 
     static void keep(DataDirectory data, StoppedMember member, long appliedIndex) throws IOException {
         SortedMap<Long, Long> counted = Adoption.rounds(data.database());
-        if (counted.isEmpty() || !member.hasLog()) { // with no log yet they come from a backup, which has them whole
+        if (counted.isEmpty() || !member.hasLog()) { // without a log, the databases come from a backup and are complete
             return;
         }
         SortedMap<Long, Long> had;
@@ -39,7 +42,8 @@ final class SurvivingRounds {
             }
             had = last.miscounted();
             if (!logEnds) {
-                had.entrySet().removeIf(each -> lacks(each, counted) > 0); // the log stays, and brings them
+                // the log is kept and will replay the missing groups
+                had.entrySet().removeIf(each -> lacks(each, counted) > 0);
             }
         }
         for (Map.Entry<Long, Long> each : had.entrySet()) {

@@ -8,13 +8,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes a member the only one of a new cluster, in steps that are repeated after a crash: its identity first, which
- * decides, then the database, then the log. Stateless.
+ * Converts a member into the only member of a new cluster. The steps are repeated after a crash: first the identity,
+ * which is the commit point, then the database, then the log. Stateless.
  */
 final class Survivor {
     private static final Logger log = LoggerFactory.getLogger(Survivor.class);
 
-    /** Called between the steps, by their names. */
+    /** A test hook, called with the name of each completed step. */
     interface Checkpoint {
         void passed(String step) throws IOException;
     }
@@ -27,7 +27,7 @@ final class Survivor {
         }
         MemberIdentity before = data.identity();
         if (before.clusterId() != newClusterId) {
-            StoppedMember.Position position = log(data).position(); // damage shows before anything changes
+            StoppedMember.Position position = log(data).position(); // detects corruption before anything changes
             log.warn(
                     "{} leaves cluster {} and becomes the only member of cluster {} lastTerm={} lastIndex={}",
                     before.name(),
@@ -43,7 +43,7 @@ final class Survivor {
         complete(data, checkpoint);
     }
 
-    /** Does what is left to do after a crash in the middle; nothing in a directory that was left in order. */
+    /** Completes a conversion that a crash interrupted. Does nothing if none is pending. */
     static void complete(DataDirectory data) throws IOException {
         complete(data, step -> {});
     }
@@ -63,7 +63,7 @@ final class Survivor {
         log.warn("{} is the only member of cluster {}", identity.name(), MemberIdentity.hex(identity.clusterId()));
     }
 
-    /** The log of the member that {@code data} is of. */
+    /** Returns offline access to the Raft log in {@code data}. */
     static StoppedMember log(DataDirectory data) {
         MemberIdentity identity = data.identity();
         return new StoppedMember(data.raft(), identity.self(), identity.initialMembers());

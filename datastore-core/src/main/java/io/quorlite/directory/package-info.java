@@ -1,7 +1,6 @@
 /**
- * A member's directory: whose it is, who may work on it, and what is done to it while its member does not run.
- * {@link io.quorlite.directory.DataDirectory} is opened by a member that starts,
- * {@link io.quorlite.directory.StoppedDirectory} by whoever repairs one.
+ * A member's data directory: its identity, its lock, and offline operations on it. A starting member opens
+ * {@link io.quorlite.directory.DataDirectory}; recovery tools open {@link io.quorlite.directory.StoppedDirectory}.
  */
 @NullMarked
 package io.quorlite.directory;

@@ -13,22 +13,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Watches how much room a member's disk has, refuses in time what would fill it, and keeps the
- * {@link SpaceReserve}; by {@link SpaceLimits}. Thread-safe.
+ * Monitors a member's free disk space, rejects writes before the disk fills up, and maintains the {@link SpaceReserve},
+ * all according to {@link SpaceLimits}. Thread-safe.
  *
- * <p>Between two looks it counts what was taken since, so that a burst of writes does not run past the limit.
+ * <p>Between two polls it counts the bytes of accepted writes, so that a burst cannot overshoot the limit.
  */
 public final class DiskSpace {
-    /** As etcd calls it, and why. */
+    /** The name of the alarm: etcd's alarm type, followed by the cause. */
     public static final String ALARM = "NOSPACE disk";
 
-    /** A write goes to the log, to SQLite's log and to the database. */
+    /** The write amplification: a write goes to the Raft log, SQLite's WAL and the database file. */
     private static final int COPIES = 3;
 
-    /** A member that is closed again at once need not have made a reserve. */
+    /**
+     * The number of polls before the reserve is created, so that a member that is closed right away does not write it.
+     */
     private static final int LOOKS_BEFORE_RESERVE = 10;
 
-    /** An hour. What looks free may not be for this user, whose quota the reserve must not use up time and again. */
+    /**
+     * The number of polls (one hour) before creating the reserve is retried. A user quota can make free space unusable,
+     * and the reserve must not exhaust that quota repeatedly.
+     */
     private static final int LOOKS_BEFORE_NEXT_TRY = 36_000;
 
     private static final Logger log = LoggerFactory.getLogger(DiskSpace.class);
@@ -44,14 +49,17 @@ public final class DiskSpace {
     private volatile SpaceLimits limits;
     private volatile DiskStatus status;
     private volatile long reservedBytes;
-    private volatile long wanted; // by a write that was refused; 0 since there is room for it
-    private boolean troubled; // the maintenance thread's: it was said that the reserve cannot be made
+    private volatile long wanted; // bytes needed by a rejected write; 0 once they are free
+    private boolean troubled; // maintenance thread only: the failure to create the reserve has been logged
     private volatile int looks;
     private volatile int looksBeforeReserve = LOOKS_BEFORE_RESERVE;
 
     /**
-     * @param maintenance a thread that may wait for the disk
-     * @param thrift hears on that thread when the disk is full, and when it is no more
+     * Creates the monitor and polls the disk once.
+     *
+     * @param maintenance an executor that may block on disk I/O
+     * @param thrift called on {@code maintenance} with true when the disk becomes full, and with false when it no
+     *     longer is
      */
     public DiskSpace(String name, Volume volume, SpaceReserve reserve, Executor maintenance, Consumer<Boolean> thrift)
             throws IOException {
@@ -66,7 +74,7 @@ public final class DiskSpace {
         tick();
     }
 
-    /** Gives the reserve in {@code directory} back if there is no room to start in. */
+    /** Releases the reserve in {@code directory} if the disk has too little free space for a member to start. */
     public static void makeRoomForStart(Path directory) throws IOException {
         Volume volume = Volume.local(directory);
         SpaceReserve reserve = new SpaceReserve(directory);
@@ -80,14 +88,15 @@ public final class DiskSpace {
         return status;
     }
 
-    /** What is kept to be given back when the disk is full. */
+    /** Returns the current size of the reserve file in bytes. */
     public long reservedBytes() {
         return reservedBytes;
     }
 
     /**
-     * Why a write that adds {@code growth} bytes, 0 for one that must be taken in need, is not
-     * taken, in words for who sent it; null if it is.
+     * Returns the error message for the client if a write must be rejected, or null if it is accepted.
+     *
+     * @param growth the bytes that the write adds; 0 for a write that must be accepted even on a full disk
      */
     public @Nullable String refusal(long growth) {
         DiskStatus now = status;
@@ -100,19 +109,18 @@ public final class DiskSpace {
         if (!now.isFull() && hasRoomFor(growth)) {
             return null;
         }
-        look(); // what was answered is on the disk by now
+        look(); // the free space reflects the completed writes by now
         if (!status.isFull() && hasRoomFor(growth)) {
             return null;
         }
-        // At most as much again as stays free anyway: a write that the disk will never have room for keeps no others
-        // out.
+        // Cap the demand, so that a write that will never fit does not block other writes forever.
         wanted = Math.max(wanted, Math.min(COPIES * growth, limits.growthBytes()));
         return "the disk is full but for " + words(now.freeBytes()) + ", which are for deletions";
     }
 
     /**
-     * Whether something else may take so many bytes for a while, and the member goes on as it does: taking writes, or on a
-     * full disk what frees space.
+     * Returns whether {@code bytes} can be used temporarily without affecting the member: it must still accept writes
+     * or, if the disk is already full, requests that free space.
      */
     public boolean canLend(long bytes) {
         look();
@@ -120,12 +128,18 @@ public final class DiskSpace {
         return left >= (status.isFull() ? limits.spendBytes() : limits.growthBytes());
     }
 
-    /** How much may be taken that nobody can refuse, with enough left for the log and for what frees space. */
+    /**
+     * Returns the bytes available to writes that cannot be rejected, leaving enough for the Raft log and for requests
+     * that free space.
+     */
     public long freeBytes() {
         return Math.max(0, status.freeBytes() - limits.spendBytes());
     }
 
-    /** Whether who writes what nobody can refuse must end by now. Looks, as one statement may write faster than {@link #tick} comes. */
+    /**
+     * Returns whether free space is so low that even writes that cannot be rejected must stop. Polls the disk, because
+     * one statement can fill it between two calls of {@link #tick}.
+     */
     public boolean isSpent() {
         look();
         return status.freeBytes() < limits.spendBytes() / 2;
@@ -136,25 +150,28 @@ public final class DiskSpace {
         return status.freeBytes() - missingBytes() - coming >= limits.growthBytes();
     }
 
-    /** A write of that growth is on its way; {@link #answered} follows. */
+    /**
+     * Registers an in-flight write that adds {@code growth} bytes. The caller must call {@link #answered} when the
+     * write completes.
+     */
     public void taken(long growth) {
         underWay.addAndGet(growth);
     }
 
     public void answered(long growth) {
-        answered.addAndGet(growth); // first: counted twice is better than not at all
+        answered.addAndGet(growth); // add first: counting a write twice is safer than missing it
         underWay.addAndGet(-growth);
     }
 
-    /** Every now and then. */
+    /** Polls the disk. Must be called periodically, about every 100 ms. */
     public void tick() {
         looks++;
         look();
     }
 
-    /** Looks again; any thread. */
+    /** Polls the free space, and updates the status and the reserve. May be called from any thread. */
     private synchronized void look() {
-        answered.set(0); // before looking, which sees them
+        answered.set(0); // reset first: the poll below includes the completed writes
         try {
             long total = volume.totalBytes();
             long free = volume.freeBytes();
@@ -164,17 +181,20 @@ public final class DiskSpace {
             if (status.room() != before.room()) {
                 tell(before.room(), status);
             }
-            keepReserve(free); // first: to be thrifty takes some room at the beginning
+            keepReserve(free); // first, because switching to space-saving mode initially needs some space
             if (status.isFull() != before.isFull()) {
                 onMaintenance(() -> thrift.accept(status.isFull()));
             }
         } catch (IOException e) {
-            // A disk that is gone is noticed by who writes.
+            // If the disk has failed, the next write reports it.
             log.debug("{} cannot see how much room its disk has", name, e);
         }
     }
 
-    /** Who was refused a write finds the alarm, and it stays until there is room for that write. */
+    /**
+     * Returns the free-space level. After a write was rejected, the level stays {@code FULL} until that write would
+     * fit, so that its client sees the alarm.
+     */
     private Room room(Room before, long free) {
         Room room = limits.room(before, free, reservedBytes);
         if (room.compareTo(Room.FULL) < 0 && wanted > 0) {
@@ -206,12 +226,15 @@ public final class DiskSpace {
             reserve.grow(limits.reserveBytes());
         } catch (IOException e) {
             looksBeforeReserve = looks + LOOKS_BEFORE_NEXT_TRY;
-            reserve.shrink(0); // the log needs what little there is
+            reserve.shrink(0); // the Raft log needs the little space that is left
             throw e;
         }
     }
 
-    /** The reserve is given back whole: this life ends for want of room, and the next one needs some. */
+    /**
+     * Releases the whole reserve. Called when the member stops because the disk is full, so that the next start has
+     * some space.
+     */
     public void surrender() {
         try {
             reserve.surrender();

@@ -1,25 +1,29 @@
 package io.quorlite.disk;
 
 /**
- * How much room a member has on its disk.
+ * The free space on a member's disk. Immutable.
  *
- * @param freeBytes what it may still take
- * @param totalBytes the file system's size
+ * @param room the free-space level
+ * @param freeBytes the bytes that the member can still use
+ * @param totalBytes the size of the file system
  */
 public record DiskStatus(Room room, long freeBytes, long totalBytes) {
-    /** From much to none. */
+    /** The free-space level, ordered from most to least free space. */
     public enum Room {
-        /** All is well. */
+        /** The disk has enough free space. */
         ENOUGH,
-        /** Everything is taken, but somebody should see to it. */
+        /** Free space is low. All writes are accepted, but an operator should act. */
         SCARCE,
-        /** Only what frees space is taken, and the cluster's own records. It ends by itself when there is room. */
+        /**
+         * Only requests that free space and changes to cluster metadata are accepted. Ends automatically when space is
+         * free again.
+         */
         FULL,
-        /** Nothing is taken but reads: the reserve is spent, too. */
+        /** Only reads are served, because the reserve is used up too. */
         NONE
     }
 
-    /** Whether writes that make the data larger are refused. */
+    /** Returns whether writes that grow the data are rejected. */
     public boolean isFull() {
         return room.compareTo(Room.FULL) >= 0;
     }

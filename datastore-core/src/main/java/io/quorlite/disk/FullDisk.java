@@ -7,17 +7,20 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Tells errors of a full disk from the others. */
+/** Distinguishes disk-full errors from other errors. */
 public final class FullDisk {
     /**
-     * Whatever fails to be written with so little left, failed for want of
-     * room; the system's words may be in any language.
+     * With less free space, any I/O failure is attributed to a full disk. The operating system's message is unreliable,
+     * because it may be localized.
      */
     private static final long LEFT_BYTES = 256 << 10;
 
     private FullDisk() {}
 
-    /** A {@link DiskFullException} that says what to do where {@code failure} came of a full disk; else itself. */
+    /**
+     * Wraps {@code failure} in a {@link DiskFullException} with advice for the operator if a full disk caused it.
+     * Otherwise returns {@code failure}.
+     */
     public static Throwable named(Path directory, Throwable failure) {
         if (failure instanceof DiskFullException
                 || !(DiskFullException.isBehind(failure) || isLikely(directory, failure))) {
@@ -39,7 +42,7 @@ public final class FullDisk {
                     && Files.isDirectory(directory)
                     && Volume.local(directory).freeBytes() < LEFT_BYTES;
         } catch (IOException e) {
-            return false; // the disk has other troubles
+            return false; // the disk has a different problem
         }
     }
 }

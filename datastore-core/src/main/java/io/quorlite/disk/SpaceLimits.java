@@ -3,19 +3,19 @@ package io.quorlite.disk;
 import io.quorlite.disk.DiskStatus.Room;
 
 /**
- * From how little room on a disk on a member does what. Pure.
+ * The free-space thresholds at which a member warns, rejects writes that grow the data, and releases its reserve file.
+ * Does no I/O.
  *
- * <p>A failed write ends a member, so it must never come to one: growth ends while there is room for what
- * mends it (deletions, a compaction, records of the cluster), and a file of the reserve's size is given
- * back when others have taken that room. What the reserve still lacks does not count as room, so that
- * giving it back makes no difference to what is taken.
+ * <p>A failed disk write stops the member, so it must be prevented. Growth stops while there is still space for
+ * deletions, compaction and system records, and the reserve is released if other processes use up that space. The
+ * missing part of the reserve does not count as free, so releasing it does not change which writes are accepted.
  *
- * @param growthBytes with less room only what frees space is taken
- * @param scarceBytes with less room a warning is given
- * @param reserveBytes size of the file that is kept to be given back
+ * @param growthBytes below this free space, only requests that free space are accepted
+ * @param scarceBytes below this free space, the member logs a warning
+ * @param reserveBytes the size of the reserve file
  */
 record SpaceLimits(long growthBytes, long scarceBytes, long reserveBytes) {
-    /** Room for what is under way, for a log segment's beginning, and for a write-ahead log that is kept short. */
+    /** Enough space for in-flight writes, the start of a new log segment, and a short WAL. */
     private static final long GROWTH_BYTES_MAX = 64L << 20;
 
     private static final long GROWTH_BYTES_MIN = 8L << 20;
@@ -30,28 +30,28 @@ record SpaceLimits(long growthBytes, long scarceBytes, long reserveBytes) {
         return new SpaceLimits(growth, scarce, totalBytes == Long.MAX_VALUE ? 0 : growth / 2);
     }
 
-    /** The part of the reserve that is kept for the next start, whatever happens in this life. */
+    /** Returns the part of the reserve that a running member never releases, because the next start needs it. */
     long startBytes() {
         return reserveBytes / 4;
     }
 
-    /** With less free, the reserve is given back but for {@link #startBytes()}. */
+    /** Returns the free space below which the reserve is shrunk to {@link #startBytes()}. */
     long spendBytes() {
         return reserveBytes / 2;
     }
 
-    /** With less free when that is done, nothing is written any more. */
+    /** Returns the free space below which all writes stop once the reserve has been shrunk. */
     long noneBytes() {
         return reserveBytes / 8;
     }
 
     /**
-     * How much room there is. To come back from a level takes a quarter more than it took to get there, so
-     * that it does not come and go with every write.
+     * Returns the free-space level. Leaving a level takes 25% more free space than its threshold, so that the level
+     * does not flap with every write.
      *
-     * @param before as last found
-     * @param freeBytes on the disk
-     * @param reservedBytes what the reserve holds now
+     * @param before the previous level
+     * @param freeBytes the free space on the disk
+     * @param reservedBytes the current size of the reserve file
      */
     Room room(Room before, long freeBytes, long reservedBytes) {
         if (reservedBytes <= startBytes() && isBelow(noneBytes(), freeBytes, before == Room.NONE)) {

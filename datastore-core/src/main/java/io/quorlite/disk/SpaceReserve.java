@@ -9,18 +9,20 @@ import java.nio.file.StandardOpenOption;
 import java.util.SplittableRandom;
 
 /**
- * A file that only takes up room, to be given back when nothing else is left. Thread-safe.
+ * A file that only occupies disk space, which is released when the disk is full. Thread-safe.
  *
- * <p>It is written, not just made long, as a file system gives blocks to what is
- * written only; and with noise, as some compress.
+ * <p>The file is filled with random bytes, because file systems allocate no blocks for sparse files and some compress
+ * data.
  */
 public class SpaceReserve {
     private static final String NAME = "reserve";
 
-    /** Written and synced at a time: the log's syncs wait behind one. */
+    /** The bytes written per sync. Kept small, because syncs of the Raft log have to wait for it. */
     private static final int PIECE_BYTES = 1 << 20;
 
-    /** Of a piece in memory at a time: whole ones would fill the young heap of a node that has nothing else to do. */
+    /**
+     * The size of the write buffer. Buffers of a whole chunk would fill the young generation of an otherwise idle node.
+     */
     private static final int PART_BYTES = 32 << 10;
 
     private final Path directory;
@@ -38,8 +40,9 @@ public class SpaceReserve {
     }
 
     /**
-     * Takes the next piece on the way to {@code goalBytes}. Nothing where as much would not be left beside it: log and
-     * database may be on other disks, which have more room than this one.
+     * Appends one chunk, up to a size of {@code goalBytes}. Does nothing if the complete reserve would leave less than
+     * {@code goalBytes} free. The check is needed because the log and database may be on other disks with more free
+     * space.
      */
     synchronized void grow(long goalBytes) throws IOException {
         long free = Files.getFileStore(directory).getUsableSpace();
@@ -58,7 +61,7 @@ public class SpaceReserve {
         }
     }
 
-    /** Gives back what it holds beyond {@code keptBytes}; on return that is free. */
+    /** Truncates the reserve to {@code keptBytes}. The released space is free when the method returns. */
     synchronized void shrink(long keptBytes) throws IOException {
         if (bytes() > keptBytes) {
             try (FileChannel channel = open()) {

@@ -8,22 +8,24 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** What a member's directory is on, as far as its room goes. Thread-safe; asking costs microseconds. */
+/**
+ * The size and free space of the storage that holds a member's data directory. Thread-safe; a query takes microseconds.
+ */
 public interface Volume {
-    /** Finds the file system of a directory that exists. */
+    /** Finds the volume of an existing directory. */
     interface Finder {
         Volume of(Path directory) throws IOException;
     }
 
-    /** Its size; it may be made larger while a member runs. */
+    /** Returns the size in bytes, which may grow while the member runs. */
     long totalBytes() throws IOException;
 
-    /** What this process may still take. */
+    /** Returns the number of bytes that this process can still use. */
     long freeBytes() throws IOException;
 
     /**
-     * What is under the member's directory {@code root}: its log and its database
-     * may be mounted apart, and the fullest counts.
+     * Returns the volume of the data directory {@code root}. The Raft log and the database may be on separate mounts,
+     * in which case the fuller one counts.
      */
     static Volume local(Path root) throws IOException {
         Set<FileStore> stores = new LinkedHashSet<>();
@@ -34,7 +36,10 @@ public interface Volume {
         return fullest(stores.stream().map(Volume::of).toList());
     }
 
-    /** Has as much room as the one of {@code volumes} that has least; there is one at least. */
+    /**
+     * Returns a volume that reports the smallest size and the smallest free space of {@code volumes}, which must not be
+     * empty.
+     */
     static Volume fullest(List<Volume> volumes) {
         return new Volume() {
             @Override
@@ -58,8 +63,7 @@ public interface Volume {
     }
 
     /**
-     * One without a size of its own, as some in memory are and some of other programs,
-     * says 0 of everything: it is taken for endless.
+     * Wraps a file store. Some in-memory and user-space file systems report a size of 0; they are treated as unlimited.
      */
     private static Volume of(FileStore store) {
         return new Volume() {

@@ -1,6 +1,6 @@
 /**
- * How much room a member has on its disk, and what becomes scarce with it: {@link io.quorlite.disk.SpaceLimits}
- * decides, {@link io.quorlite.disk.DiskSpace} looks and acts.
+ * Monitors a member's free disk space and restricts writes when it is low. {@link io.quorlite.disk.SpaceLimits} defines
+ * the thresholds, and {@link io.quorlite.disk.DiskSpace} polls the disk and enforces them.
  */
 @NullMarked
 package io.quorlite.disk;

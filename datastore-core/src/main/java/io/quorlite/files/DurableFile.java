@@ -13,8 +13,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
 /**
- * Changes of small files that are on the disk when a method returns: a file is replaced as a whole, by one written
- * aside, and has its permissions before a byte is in it.
+ * Changes to small files that are synced before the method returns. A file is replaced atomically by renaming a
+ * temporary file, which gets its permissions before any content is written.
  */
 public final class DurableFile {
     public static final String OWNER_ONLY = "rw-------";
@@ -22,7 +22,7 @@ public final class DurableFile {
 
     private DurableFile() {}
 
-    /** Replaces what is there, with the permissions that this process gives to new files. The directory must exist. */
+    /** Atomically creates or replaces a file, with the process's default permissions. The directory must exist. */
     public static void replace(Path file, byte[] content) throws IOException {
         write(file, content);
     }
@@ -31,7 +31,11 @@ public final class DurableFile {
         write(file, text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** @param permissions as {@code ls} writes them */
+    /**
+     * Atomically creates or replaces a file.
+     *
+     * @param permissions in {@code ls} notation, such as {@code rw-------}
+     */
     public static void replace(Path file, String text, String permissions) throws IOException {
         write(
                 file,
@@ -53,7 +57,7 @@ public final class DurableFile {
         rename(aside, file);
     }
 
-    /** Gives a file another name in its directory, and replaces what has that. */
+    /** Atomically and durably renames a file within its directory, replacing any existing target. */
     public static void rename(Path from, Path to) throws IOException {
         Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
         syncDirectoryOf(to);
@@ -65,7 +69,7 @@ public final class DurableFile {
         }
     }
 
-    /** Makes a directory that is its owner's alone, where there is none. */
+    /** Creates a directory with owner-only permissions, unless it exists. */
     public static void makePrivateDirectory(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
             Files.createDirectories(
@@ -74,7 +78,7 @@ public final class DurableFile {
         }
     }
 
-    /** Makes it durable that {@code file} was created, renamed or removed. */
+    /** Syncs the parent directory, which makes the creation, renaming or deletion of {@code file} durable. */
     public static void syncDirectoryOf(Path file) throws IOException {
         Path directory = file.toAbsolutePath().getParent();
         if (directory != null) {
@@ -82,7 +86,7 @@ public final class DurableFile {
         }
     }
 
-    /** Makes what was created, renamed or removed in {@code directory} durable. */
+    /** Syncs {@code directory}, which makes the creation, renaming and deletion of its entries durable. */
     public static void syncDirectory(Path directory) throws IOException {
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);

@@ -1,4 +1,4 @@
-/** Small files that are there as a whole or not at all, also after a crash. */
+/** Atomic, crash-safe updates of small files. */
 @NullMarked
 package io.quorlite.files;
 

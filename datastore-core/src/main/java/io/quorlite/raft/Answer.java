@@ -8,8 +8,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletionException;
 
 /**
- * What a leader answers another member: one byte of outcome, then the value, or the kind of the failure by name, a line
- * feed and a message. Kinds travel by name so that a member of another version can tell those it does not know.
+ * The response to an RPC between members: one byte for the outcome, followed by either the value or the error kind's
+ * name, a line feed and a message. Error kinds are sent by name so that a member of another version can detect unknown
+ * ones.
  */
 final class Answer {
     enum Outcome {
@@ -39,7 +40,7 @@ final class Answer {
         return encode(outcome, text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** The reason of a failed future, as a refusal of the leader. */
+    /** Encodes the exception of a failed future as a response with the outcome {@code REFUSED}. */
     static byte[] failed(Throwable error) {
         return failed(Outcome.REFUSED, reason(error));
     }
@@ -78,7 +79,7 @@ final class Answer {
         return new ReplicationException(Kind.LEADER_CHANGED, text);
     }
 
-    /** Any failure as one of the port's. */
+    /** Converts any exception to a {@link ReplicationException}. */
     static ReplicationException reason(Throwable error) {
         Throwable cause = error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;
         if (cause instanceof ReplicationException known) {

@@ -2,8 +2,11 @@ package io.quorlite.raft;
 
 import io.quorlite.sofajraft.Closure;
 
-/** A closure that wants to know at which index its entry was applied; its {@code run} is then for failures only. */
+/**
+ * A closure that receives the log index at which its entry was applied. Its {@code run} method is called only on
+ * failure.
+ */
 interface AppliedClosure extends Closure {
-    /** The entry was applied here at {@code index}. On the apply thread. */
+    /** Called on the apply thread after this member has applied the entry at {@code index}. */
     void applied(long index);
 }

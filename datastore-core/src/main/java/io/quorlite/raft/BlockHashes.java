@@ -8,8 +8,8 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 
 /**
- * Short names of a file's blocks, by which two members find out what they both have: the first 16 bytes of SHA-256. A
- * checksum would not do, as the one of the whole file says nothing about blocks whose checksums are equal.
+ * Hashes of a file's blocks, which let two members find the blocks they have in common. A hash is the first 16 bytes of
+ * the SHA-256. A CRC would be unsafe, because the CRC of the whole file cannot detect a collision between block CRCs.
  */
 final class BlockHashes {
     static final int BLOCK_BYTES = 1 << 16;
@@ -21,7 +21,9 @@ final class BlockHashes {
         return Math.toIntExact((bytes + BLOCK_BYTES - 1) / BLOCK_BYTES);
     }
 
-    /** The hashes of all blocks from {@code offset} to {@code end}, the last of which may be short. */
+    /**
+     * Returns the concatenated hashes of all blocks from {@code offset} to {@code end}. The last block may be short.
+     */
     static byte[] of(FileChannel channel, long offset, long end) throws IOException {
         byte[] all = new byte[count(end - offset) * BYTES];
         for (int block = 0; block * BYTES < all.length; block++) {
@@ -32,7 +34,7 @@ final class BlockHashes {
         return all;
     }
 
-    /** Whether the block at {@code offset} has the hash with the number {@code block}. */
+    /** Returns whether the block at {@code offset} matches the hash at index {@code block} of {@code hashes}. */
     static boolean equal(FileChannel channel, long offset, int length, byte[] hashes, int block) throws IOException {
         int from = block * BYTES;
         return Arrays.equals(hash(channel, offset, length), 0, BYTES, hashes, from, from + BYTES);

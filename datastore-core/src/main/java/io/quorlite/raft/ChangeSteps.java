@@ -17,23 +17,26 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 
 /**
- * Steps of a change of members, each under a time-out with a look at what really happened: the engine sometimes gives
- * no answer, and says yes for a learner nobody can reach. While a step waits, empty entries are proposed: the engine
- * can lose the notice that a newcomer has caught up, and any write brings it back.
+ * Runs the steps of a membership change, each with a timeout and a check of its actual effect. SOFAJRaft sometimes
+ * never responds, and reports success for an unreachable learner. Empty entries are proposed while a step waits,
+ * because SOFAJRaft can miss that a joining member has caught up, and any write makes it check again.
  */
 final class ChangeSteps {
     private static final long STEP_MILLIS_MAX = 15_000;
     private static final long NUDGE_MILLIS = 250;
     private static final long LOOK_MILLIS = 20;
 
-    /** One step of the engine. */
+    /** An asynchronous SOFAJRaft operation. */
     interface Step {
         void start(Closure done);
     }
 
     private final Node node;
     private final Leadership leadership;
-    /** Steps the engine has not answered: as long as there is one, a joint configuration may come or be there. */
+    /**
+     * The number of steps that SOFAJRaft has not completed. While it is above 0, a joint configuration may be active or
+     * imminent.
+     */
     private final AtomicInteger unanswered = new AtomicInteger();
 
     ChangeSteps(Node node, Leadership leadership) {
@@ -45,7 +48,7 @@ final class ChangeSteps {
         return unanswered.get() > 0;
     }
 
-    /** Waits for {@code step} to be answered and to have had its effect. */
+    /** Starts {@code step}, and waits until it has completed and {@code effect} is true. */
     void run(String what, Step step, BooleanSupplier effect) throws ReplicationException, InterruptedException {
         CompletableFuture<Status> answer = new CompletableFuture<>();
         unanswered.incrementAndGet();
@@ -78,13 +81,13 @@ final class ChangeSteps {
         try {
             answer.get(NUDGE_MILLIS, TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
-            // look again
+            // The caller polls again.
         } catch (ExecutionException e) {
             throw new IllegalStateException(e);
         }
     }
 
-    /** Waits for a level; false if it was not reached in time. */
+    /** Proposes an empty entry and polls until the condition {@code level} holds. Returns false on timeout. */
     boolean await(long millis, BooleanSupplier level) throws InterruptedException {
         nudge();
         return look(millis, level);
@@ -100,12 +103,12 @@ final class ChangeSteps {
         return level.getAsBoolean();
     }
 
-    /** Proposes an entry of no content. */
+    /** Proposes an empty entry. */
     void nudge() {
         var unused = propose(new byte[0]);
     }
 
-    /** Proposes an entry and waits until it is applied here. */
+    /** Proposes an entry and waits until this member has applied it. */
     void append(String what, byte[] entry) throws ReplicationException, InterruptedException {
         try {
             Status status = propose(entry).get(STEP_MILLIS_MAX, TimeUnit.MILLISECONDS);

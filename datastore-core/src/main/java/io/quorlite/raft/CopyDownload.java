@@ -20,38 +20,38 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fetches a copy of another member's database into the staging directory, on a thread of its own: chunk by chunk, each
- * checked; from the last good byte on when a connection breaks; without what an earlier copy has left there; at last
- * the whole is synced, read back and checked.
+ * Downloads another member's snapshot into the staging directory on a dedicated thread. Each chunk is checksummed. The
+ * download resumes after a broken connection, and skips blocks that an earlier download left in the file. Finally the
+ * file is synced, read back and verified.
  */
 final class CopyDownload {
-    /** What downloads of one member share. */
+    /** The dependencies that all downloads of a member share. */
     record Context(PeerTransport transport, MemberRegistry registry, StagedCopy staged) {}
 
     /**
-     * A whole copy.
+     * A completely downloaded snapshot.
      *
-     * @param appliedIndex the last entry in it for certain
-     * @param exact whether the source said so; else it may be a later one
+     * @param appliedIndex the highest index that the snapshot is known to contain
+     * @param exact whether the sender reported that index; otherwise the snapshot may contain later entries
      * @param members as in {@link CopyMessages.Opened}
      */
-    @SuppressWarnings("ArrayRecordComponent") // compared nowhere
+    @SuppressWarnings("ArrayRecordComponent") // never compared
     record Received(Path file, long appliedIndex, boolean exact, byte[] members) {}
 
     private static final Logger LOG = LoggerFactory.getLogger(CopyDownload.class);
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
     private static final long PAUSE_MILLIS = 100;
     /**
-     * The leader asks again at once, and each time something is told; what failed on a disk, here or there, takes
-     * longer to mend.
+     * The backoff after a failed download. The leader would retry at once and each failure is logged, while a disk
+     * problem on either side takes longer to fix.
      */
     private static final long FAILURE_PAUSE_MILLIS = 10_000;
 
     private static final long STALL_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
-    /** A source that is silent for so long is left where another member offers its database. */
+    /** The shorter stall timeout that applies if another member also offers a snapshot. */
     private static final long RIVALLED_STALL_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
 
-    /** Stopped, or no progress for too long. */
+    /** Thrown if the download was cancelled, was rejected by the sender, or stalled. */
     private static final class GaveUp extends Exception {
         private static final long serialVersionUID = 1;
 
@@ -73,9 +73,9 @@ final class CopyDownload {
     private boolean hashesKnown = true;
 
     /**
-     * @param offered whose database it is, and where members are reached, as a newcomer may not know
-     * @param leastIndex the copy is to contain this entry
-     * @param ended is given the copy, or null where none could be had, on the download's thread
+     * @param offered identifies the sender, and carries the members' addresses, which a joining member may not know
+     * @param leastIndex the log index that the snapshot must contain
+     * @param ended called on the download thread with the snapshot, or with null on failure
      */
     CopyDownload(SnapshotUri offered, long leastIndex, Context context, Consumer<@Nullable Received> ended) {
         this.offered = offered;
@@ -91,12 +91,17 @@ final class CopyDownload {
         thread.start();
     }
 
-    /** Another member offers its database, too. */
+    /**
+     * Records which member offered a snapshot last. If it is not this download's sender, the shorter stall timeout
+     * applies.
+     */
     void offeredBy(long memberId) {
         rivalled = memberId != source;
     }
 
-    /** Ends it soon, without an interrupt, which would close the file under the thread. */
+    /**
+     * Makes the download stop soon. Does not interrupt the thread, because an interrupt would close its file channel.
+     */
     void cancel() {
         cancelled.complete(new byte[0]);
     }
@@ -133,7 +138,7 @@ final class CopyDownload {
         while (true) {
             CopyMessages.Opened opened = open();
             if (!receive(opened)) {
-                continue; // its source has deleted that copy: open another
+                continue; // the sender has deleted that snapshot, so open a new one
             }
             if (Files.size(staged.file()) != opened.length() || CopySource.crcOf(staged.file()) != opened.crc()) {
                 throw new IOException("the received database has a wrong checksum");
@@ -154,7 +159,7 @@ final class CopyDownload {
         while (true) {
             Answer answer = ask(CopyMessages.OPEN, request);
             if (answer != null && answer.outcome() == Answer.Outcome.DONE) {
-                progressNanos = System.nanoTime(); // being made counts as progress
+                progressNanos = System.nanoTime(); // the sender creating the snapshot counts as progress
                 if (answer.value().length > 0) {
                     return CopyMessages.Opened.decode(answer.value());
                 }
@@ -166,7 +171,7 @@ final class CopyDownload {
         }
     }
 
-    /** @return whether the whole is here, synced; false where the copy is gone at its source */
+    /** Downloads and syncs the whole snapshot. Returns false if the sender has deleted it. */
     private boolean receive(CopyMessages.Opened opened) throws GaveUp, IOException, InterruptedException {
         long offset = context.staged().begin(source, opened.copyId());
         context.staged().requireRoom(opened.length());
@@ -204,7 +209,10 @@ final class CopyDownload {
         return true;
     }
 
-    /** Which blocks of what an earlier copy left are the same in this one; none where the source cannot say. */
+    /**
+     * Returns the blocks of the local file that already match this snapshot. The set is empty if the sender cannot
+     * provide hashes.
+     */
     private BitSet compare(FileChannel channel, long copyId, long offset, long end)
             throws GaveUp, IOException, InterruptedException {
         while (hashesKnown) {
@@ -214,7 +222,7 @@ final class CopyDownload {
                 return StagedCopy.same(channel, offset, end, answer.value());
             }
             if (answer != null) {
-                break; // the copy is gone: reading it shows that
+                break; // the snapshot is gone, which the next read will report
             }
             if (hashesKnown) {
                 pause(PAUSE_MILLIS);
@@ -244,7 +252,10 @@ final class CopyDownload {
         }
     }
 
-    /** @return null where no answer came; it may be asked again */
+    /**
+     * Sends a request to the snapshot's sender. Returns null if no response arrived, in which case the request can be
+     * retried.
+     */
     private @Nullable Answer ask(int kind, byte[] request) throws GaveUp, InterruptedException {
         if (cancelled.isDone()) {
             throw new GaveUp("cancelled");
@@ -264,7 +275,7 @@ final class CopyDownload {
             if (kind == CopyMessages.HASHES
                     && e.getCause() instanceof PeerUnavailableException unavailable
                     && unavailable.reason() == PeerUnavailableException.Reason.UNHANDLED) {
-                hashesKnown = false; // a member of the first release
+                hashesKnown = false; // the sender runs release 0.1
             }
             LOG.debug("no answer to {}", kind, e);
             return null;
@@ -283,7 +294,7 @@ final class CopyDownload {
         try {
             cancelled.get(millis, TimeUnit.MILLISECONDS);
         } catch (TimeoutException | ExecutionException e) {
-            // the pause is over, or never ends: whichever, the next ask looks
+            // The pause is over. The next request checks for cancellation.
         }
     }
 }

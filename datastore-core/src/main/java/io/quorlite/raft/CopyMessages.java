@@ -5,19 +5,20 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests by which a member fetches a copy of another's database.
+ * The RPCs with which a member downloads another member's snapshot. Sizes are in bytes.
  *
  * <pre>
- * OPEN    least index wanted (8)                     -> copy id (8) length (8) CRC-32C of all (4)
- *                                                       its index (8) members there (rest);
- *                                                       nothing: being made, ask again
- * READ    copy id (8) offset (8) bytes wanted (4)    -> CRC-32C of the chunk (4) chunk (rest)
- * DONE    copy id (8)                                -> nothing
- * HASHES  copy id (8) offset (8) bytes asked for (4) -> the {@link BlockHashes} of these bytes
+ * OPEN    minimum index (8)                       -> snapshot ID (8) length (8) CRC-32C of the file (4)
+ *                                                    applied index (8) members (rest);
+ *                                                    empty if the snapshot is still being created: retry
+ * READ    snapshot ID (8) offset (8) length (4)   -> CRC-32C of the chunk (4) chunk (rest)
+ * DONE    snapshot ID (8)                         -> empty
+ * HASHES  snapshot ID (8) offset (8) length (4)   -> the {@link BlockHashes} of that range
  * </pre>
  *
- * Replies are wrapped in an {@link Answer}. The first release leaves index and members out of its reply, does not read
- * them in one, and knows nothing of HASHES.
+ * Responses are wrapped in an {@link Answer}. Release 0.1 neither sends nor reads the applied index and the members,
+ * and does
+ * not support HASHES.
  */
 final class CopyMessages {
     static final int OPEN = PeerKinds.SNAPSHOT_FIRST;
@@ -26,22 +27,22 @@ final class CopyMessages {
     static final int HASHES = PeerKinds.SNAPSHOT_FIRST + 3;
 
     static final int CHUNK_BYTES_MAX = 1 << 20;
-    /** A source reads so much for one answer to HASHES. */
+    /** The maximum number of bytes that the sender hashes for one HASHES request. */
     static final int HASHED_BYTES_MAX = 16 << 20;
 
     private static final int CRC_BYTES = 4;
-    private static final int OPENED_BYTES = 20; // of the first release
+    private static final int OPENED_BYTES = 20; // the size of an OPEN response in release 0.1
 
     private CopyMessages() {}
 
     /**
-     * A copy that can be read.
+     * The response to OPEN: a snapshot that is ready to be read.
      *
-     * @param appliedIndex the last entry in it; 0 where the source does not say
-     * @param members what a {@link MemberRegistry} knew when that entry was applied, or later; empty where the source
-     *     does not say
+     * @param appliedIndex the last entry in the snapshot; 0 if the sender does not report it
+     * @param members the encoded {@link MemberRegistry} as of that entry or later; empty if the sender does not report
+     *     it
      */
-    @SuppressWarnings("ArrayRecordComponent") // compared nowhere
+    @SuppressWarnings("ArrayRecordComponent") // never compared
     record Opened(long copyId, long length, int crc, long appliedIndex, byte[] members) {
         byte[] encode() {
             return ByteBuffer.allocate(OPENED_BYTES + Long.BYTES + members.length)
@@ -65,7 +66,7 @@ final class CopyMessages {
         }
     }
 
-    /** A request for a part of a copy. */
+    /** Encodes a READ or HASHES request for a range of a snapshot. */
     static byte[] partRequest(long copyId, long offset, int length) {
         return ByteBuffer.allocate(20)
                 .putLong(copyId)
@@ -85,7 +86,7 @@ final class CopyMessages {
                 .array();
     }
 
-    /** @return the chunk's bytes, or null where the checksum does not fit */
+    /** Returns the chunk's data, or null if the checksum does not match. */
     static @Nullable ByteBuffer checkedChunk(byte[] message) {
         if (message.length < CRC_BYTES) {
             return null;

@@ -6,15 +6,15 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
 /**
- * How much of another member's database has come to a member that is being sent it, for whoever looks from outside of its process.
+ * The progress of a member's snapshot download, as another process can see it.
  *
- * @param bytes 0 where none is coming
- * @param totalBytes how many it will be
+ * @param bytes the bytes received; 0 if no download is in progress
+ * @param totalBytes the size of the snapshot
  */
 public record CopyProgress(long bytes, long totalBytes) {
     private static final CopyProgress NONE = new CopyProgress(0, 0);
 
-    /** Looks into the staging folder of a member, which need not be there. */
+    /** Reads the progress from a member's staging directory, which need not exist. */
     public static CopyProgress in(Path staging) throws IOException {
         try {
             long bytes = Files.size(staging.resolve(StagedCopy.NAME));
@@ -24,7 +24,9 @@ public record CopyProgress(long bytes, long totalBytes) {
         }
     }
 
-    /** 0 where the copy is whole, or the number is just being written. */
+    /**
+     * Returns the size that the download announced, or 0 if the download is complete or the size is just being written.
+     */
     private static long announced(Path staging) throws IOException {
         try {
             return Long.parseLong(Files.readString(staging.resolve(StagedCopy.LENGTH)));

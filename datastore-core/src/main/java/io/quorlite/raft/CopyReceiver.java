@@ -15,24 +15,24 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has the database of another member fetched when a leader says that this one needs it, and lets the engine install it
- * when it is there. Thread-safe.
+ * Downloads a snapshot when the leader sends InstallSnapshot, and lets SOFAJRaft install it once it is complete.
+ * Thread-safe.
  *
- * <p>The leader's request waits for that, without a thread, and may come again or from another leader: the download
- * goes on whoever asks, also from one that leads no more, as all that is applied there is committed. A leader that has
- * dropped the log behind the copy meanwhile says so with its next request; then the next copy is fetched, without what
- * it has in common with this one.
+ * <p>The leader's request waits without blocking a thread, and may be repeated or come from a new leader. The download
+ * continues in either case, even from a former leader, because everything that member applied is committed. If the
+ * leader has meanwhile compacted its log past the snapshot, its next request shows that. A newer snapshot is then
+ * downloaded, skipping the blocks that both have in common.
  */
 final class CopyReceiver implements InstallGate, SnapshotStore.Copies {
     private static final long CLOSE_MILLIS_MAX = 5_000;
     private static final long LOOK_SECONDS = 60;
-    /** So long a file that nobody asks for is kept, as what an interrupted copy could go on with. */
+    /** How long an unused staging file is kept, so that an interrupted download can resume from it. */
     private static final long LEFTOVER_NANOS_MAX = TimeUnit.MINUTES.toNanos(10);
 
     /**
-     * A request that waits for its turn: a leader's, or this member's own.
+     * A pending request to install a snapshot, from a leader or from this member itself.
      *
-     * @param ownCounts whether it is as good where the database here has come so far
+     * @param ownCounts whether the request is also satisfied if the local database has already applied {@code index}
      */
     private record Waiting(SnapshotUri offered, long index, boolean ownCounts, Turn turn) {}
 
@@ -46,7 +46,7 @@ final class CopyReceiver implements InstallGate, SnapshotStore.Copies {
     private boolean closed;
     private long usedNanos = System.nanoTime();
     private CompletableFuture<Void> deletion =
-            CompletableFuture.completedFuture(null); // of the file; nothing begins beside
+            CompletableFuture.completedFuture(null); // deletion of the staging file; no download starts meanwhile
 
     CopyReceiver(Replica replica, CopyDownload.Context context, FatalFailures failures) {
         this.replica = replica;
@@ -73,8 +73,8 @@ final class CopyReceiver implements InstallGate, SnapshotStore.Copies {
     }
 
     /**
-     * Has {@code installation} given the database of {@code offered}, with the entry at {@code leastIndex} in it, whatever
-     * the one here has.
+     * Downloads a snapshot from {@code offered} that contains {@code leastIndex} and passes it to {@code installation},
+     * regardless of the local applied index.
      */
     CompletableFuture<Void> fetch(SnapshotUri offered, long leastIndex, Installation installation) {
         OwnTurn turn = new OwnTurn(installation);
@@ -92,7 +92,7 @@ final class CopyReceiver implements InstallGate, SnapshotStore.Copies {
             }
         }
         if (replaced != null) {
-            replaced.turn().askAgain(); // nobody waits for it any more
+            replaced.turn().askAgain(); // the new request supersedes it
         }
         proceed();
     }
@@ -108,7 +108,7 @@ final class CopyReceiver implements InstallGate, SnapshotStore.Copies {
             if (!isHere(next)) {
                 ready = null;
                 CopyDownload begun = new CopyDownload(next.offered(), next.index(), context, this::ended);
-                begun.start(); // first: where there is no thread to be had, the next request tries again
+                begun.start(); // start first: if no thread can be created, the next request retries
                 download = begun;
                 return;
             }
@@ -130,7 +130,8 @@ final class CopyReceiver implements InstallGate, SnapshotStore.Copies {
             download = null;
             ready = received;
             if (received == null || (waiting != null && waiting.ownCounts() && received.exact())) {
-                // A leader's request is old: it may have dropped the log behind this copy, which the next will say.
+                // The leader's request may be stale: the leader may have compacted its log past this snapshot, which
+                // its next request will show.
                 asked = waiting;
                 waiting = null;
             }
@@ -150,14 +151,17 @@ final class CopyReceiver implements InstallGate, SnapshotStore.Copies {
         synchronized (this) {
             installing = false;
             if (ready != null && !Files.exists(ready.file())) {
-                ready = null; // it is the database now
+                ready = null; // the file has become the database
                 context.staged().distrust();
             }
         }
         proceed();
     }
 
-    /** Without the lock, for which requests wait on the event loop: a large file takes its time. */
+    /**
+     * Deletes the staging file if it has been unused for {@code nanos}. Deletes outside the lock, because a large file
+     * takes long and requests on the event loop wait for that lock.
+     */
     void deleteUnusedFor(long nanos) {
         CompletableFuture<Void> begun = new CompletableFuture<>();
         synchronized (this) {
@@ -178,7 +182,7 @@ final class CopyReceiver implements InstallGate, SnapshotStore.Copies {
         proceed();
     }
 
-    /** This member's own way on, past the engine. */
+    /** A snapshot installation that this member requested itself, which bypasses SOFAJRaft. */
     private final class OwnTurn implements Turn {
         private final Installation installation;
         final CompletableFuture<Void> done = new CompletableFuture<>();
@@ -230,7 +234,7 @@ final class CopyReceiver implements InstallGate, SnapshotStore.Copies {
             running = download;
             deleting = deletion;
         }
-        deleting.join(); // the directory may be another's afterwards
+        deleting.join(); // another process may own the directory after close
         if (running != null) {
             running.cancel();
             running.join(CLOSE_MILLIS_MAX);

@@ -24,15 +24,15 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes copies of the database for members that lag too far for the log, and serves them in chunks. Members that ask
- * while a copy is there share it; it is deleted when all of them are done, or when nobody has read from it for a while.
+ * Creates database snapshots for members that lag too far to catch up from the log, and serves them in chunks. Members
+ * share an existing snapshot. It is deleted when all of them are done, or after a minute without reads.
  *
- * <p>All state belongs to {@code owner}, a single thread; copies are made on {@code maker}.
+ * <p>All state is confined to the single thread {@code owner}. Snapshots are created on {@code maker}.
  */
 final class CopySource {
     private static final long UNUSED_NANOS_MAX = TimeUnit.SECONDS.toNanos(60);
 
-    /** So long no other copy is tried after one that could not be made: it fails for want of room, as a rule. */
+    /** The backoff after creating a snapshot failed, which usually means that the disk is full. */
     private static final long FAILURE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private static final class Copy {
@@ -65,7 +65,7 @@ final class CopySource {
     private final TreeMap<Long, Copy> copies = new TreeMap<>();
     private @Nullable String lastFailure;
     private long failedNanos;
-    private long nextId = System.nanoTime(); // another run's ids must not be taken for ours
+    private long nextId = System.nanoTime(); // must not collide with the IDs of an earlier process run
 
     CopySource(
             Replica replica,
@@ -108,7 +108,10 @@ final class CopySource {
         reply.send(Answer.done(copy.ready ? copy.opened() : new byte[0]));
     }
 
-    /** A member uses one copy: what else was made for it alone only takes room. */
+    /**
+     * Unregisters {@code member} from all other snapshots and deletes those that become unused. A member downloads one
+     * snapshot at a time.
+     */
     private void leaveOthers(long member, Copy copy) {
         for (Copy other : List.copyOf(copies.values())) {
             if (other != copy && other.users.remove(member) && other.users.isEmpty() && other.ready) {
@@ -119,7 +122,7 @@ final class CopySource {
 
     private Copy suitableCopy(long leastIndex) {
         for (Copy copy : copies.values()) {
-            // One still being made will do: it is made from a database that is past every snapshot record.
+            // A snapshot still being created is suitable, because the database is at or past every snapshot record.
             if (!copy.ready || copy.appliedIndex >= leastIndex) {
                 return copy;
             }
@@ -136,7 +139,8 @@ final class CopySource {
             DatabaseCopy info = replica.copyTo(copy.file);
             long length = Files.size(copy.file);
             int crc = crcOf(copy.file);
-            byte[] members = registry.encoded(); // of the copy's index or later: entries go there first
+            // as of the snapshot's index or later, because entries reach the registry first
+            byte[] members = registry.encoded();
             owner.execute(() -> {
                 lastFailure = null;
                 copy.members = members;
@@ -177,7 +181,7 @@ final class CopySource {
         answer(from, request, reply, CopyMessages.HASHED_BYTES_MAX, BlockHashes::of);
     }
 
-    /** What is said of a part of a copy. */
+    /** Computes the response for a byte range of a snapshot. */
     private interface Part {
         byte[] read(FileChannel channel, long offset, long end) throws IOException;
     }

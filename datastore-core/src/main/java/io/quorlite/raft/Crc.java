@@ -2,7 +2,7 @@ package io.quorlite.raft;
 
 import java.util.zip.CRC32C;
 
-/** CRC-32C, as it stands in files and messages. */
+/** The CRC-32C used in files and messages. */
 final class Crc {
     private Crc() {}
 

@@ -6,19 +6,20 @@ import io.quorlite.sofajraft.option.NodeOptions;
 import io.quorlite.sofajraft.option.RaftOptions;
 import io.quorlite.sofajraft.option.ReadOnlyOption;
 
-/** The engine's settings. Those that safety rests on are marked. */
+/** SOFAJRaft's settings. Those that safety depends on are marked. */
 final class EngineOptions {
     private static final long LOG_MEMORY_BYTES_MAX = 64L << 20;
 
     /**
-     * After so many election timeouts a leader offers its database again, which a member that is fetching it takes for
-     * a sign that it is still wanted: where offer or answer got lost, nothing else ends the wait.
+     * The InstallSnapshot timeout, in election timeouts. The leader then resends the request, which tells a downloading
+     * member that the snapshot is still needed. Nothing else ends the wait if the request or response is lost.
      */
     private static final int OFFER_TIMEOUTS = 30;
 
     /**
-     * So many heartbeats go to each follower in an election timeout: they are most of what an idle cluster does. A silent
-     * leader is trusted for four of these timeouts; one that is gone is noticed by its connections.
+     * The number of heartbeats per follower and election timeout. Heartbeats are most of an idle cluster's work.
+     * Followers wait four election timeouts for an unresponsive leader, and detect a dead one by its closed
+     * connections.
      */
     private static final int HEARTBEATS = 5;
 
@@ -29,29 +30,30 @@ final class EngineOptions {
         options.setInitialConf(initial);
         options.setElectionTimeoutMs(electionMillis);
         options.setRaftOptions(raft(electionMillis));
-        options.setApplyTaskMode(ApplyTaskMode.NonBlocking); // a full queue is an answer
-        options.setDisableCli(true); // safety: nobody changes members behind our back
-        options.setSnapshotIntervalSecs(0); // taken by entries, not by time; see Snapshots
+        options.setApplyTaskMode(ApplyTaskMode.NonBlocking); // reject proposals when the queue is full
+        options.setDisableCli(true); // safety: all membership changes must go through our checks
+        options.setSnapshotIntervalSecs(0); // triggered by entries, not by time; see Snapshots
         options.setCatchupMargin(1_000);
         options.setEnableMetrics(false);
-        // Uris only name what NodeStorage hands over, but the engine wants them.
+        // SOFAJRaft requires these URIs, although NodeStorage supplies the actual stores.
         options.setLogUri("log");
         options.setRaftMetaUri("vote");
         options.setSnapshotUri("snapshot");
 
         options.setTimerPoolSize(1);
         options.setRpcProcessorThreadPoolSize(3);
-        options.setRpcConnectTimeoutMs(250); // asked for under the node's lock; our transport answers at once anyway
+        options.setRpcConnectTimeoutMs(250); // awaited under the node's lock; our transport returns immediately anyway
         options.setRpcDefaultTimeout(5_000);
         options.setRpcInstallSnapshotTimeout(OFFER_TIMEOUTS * electionMillis);
     }
 
     private static RaftOptions raft(int electionMillis) {
         RaftOptions raft = new RaftOptions();
-        raft.setSync(true); // safety; our log store always does
-        raft.setSyncMeta(true); // safety; our vote store always does
-        raft.setReadOnlyOptions(ReadOnlyOption.ReadOnlySafe); // safety: leases trust clocks
-        raft.setStepDownWhenVoteTimedout(true); // back to pre-vote, so that a cut-off member raises no terms
+        raft.setSync(true); // safety; our log store always syncs anyway
+        raft.setSyncMeta(true); // safety; our vote store always syncs anyway
+        raft.setReadOnlyOptions(ReadOnlyOption.ReadOnlySafe); // safety: lease-based reads depend on clocks
+        // return to pre-vote, so that a partitioned member does not raise its term
+        raft.setStepDownWhenVoteTimedout(true);
         raft.setEnableLogEntryChecksum(false); // our log store has CRC-32C per record
         raft.setMaxElectionDelayMs(electionMillis);
         raft.setElectionHeartbeatFactor(HEARTBEATS);

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tells the replica, once, of what this member must not go on after. Thread-safe. */
+/** Reports the first fatal error to the replica, which must then stop. Thread-safe. */
 final class FatalFailures {
     private static final Logger LOG = LoggerFactory.getLogger(RaftReplication.class);
 
@@ -28,8 +28,9 @@ final class FatalFailures {
         if (failed.compareAndSet(false, true)) {
             first = cause;
             if (DiskFullException.isBehind(cause)) {
-                LOG.debug("{} stops", name, cause); // told above in one line
-            } else if (!(cause instanceof RemovedFromClusterException)) { // which is no fault, and told above
+                LOG.debug("{} stops", name, cause); // a higher layer logs this in one line
+            } else if (!(cause instanceof RemovedFromClusterException)) {
+                // a removal is not a fault, and a higher layer logs it
                 LOG.error("{} stops: {}", name, cause.toString(), cause);
             }
             Consumer<Throwable> engine = afterStart;
@@ -41,8 +42,8 @@ final class FatalFailures {
     }
 
     /**
-     * From now on failures go to the replica and to {@code engine}, which must not block; those before are thrown by
-     * the start.
+     * Reports later failures to the replica and to {@code engine}, which must not block. Earlier failures are thrown by
+     * the startup code.
      */
     void started(Consumer<Throwable> engine) {
         afterStart = engine;
@@ -52,12 +53,12 @@ final class FatalFailures {
         return failed.get();
     }
 
-    /** The cause, or null. */
+    /** Returns the first fatal error, or null if there was none. */
     @Nullable Throwable first() {
         return first;
     }
 
-    /** For what is tried again. */
+    /** Logs a non-fatal failure of an operation that will be retried. */
     void log(String what, Throwable cause) {
         LOG.warn("{}: {}: {}", name, what, cause.toString());
     }

@@ -14,17 +14,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notices that the leader's process has ended sooner than by its silence: both connections with it are lost, and it
- * takes no new one. Then the voters need not wait for an election timeout; they ask for pre-votes one after the other,
- * so that the first has its votes before the next would ask for them.
+ * Detects a dead leader process before the election timeout: both connections with the leader are lost, and it accepts
+ * no new one. The voters then start pre-votes without waiting for the timeout. They start at staggered times, so that
+ * the first collects its votes before the next starts.
  *
- * <p>A mistake deposes nobody: whoever still hears from the leader gives no pre-vote. A host that vanishes with its
- * connections is noticed by its silence, as ever. Told by the transport, one event at a time.
+ * <p>A false detection cannot depose a leader, because members that still hear from it reject pre-votes. A host that
+ * disappears without closing its connections is detected by the normal timeout. The transport delivers events one at a
+ * time.
  */
 final class LeaderWatch implements PeerListener {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderWatch.class);
 
-    /** For the new connection that a living leader takes. */
+    /** The time allowed for reconnecting to a leader that is still alive. */
     private static final long RECONNECT_MILLIS = 40;
 
     private final long selfId;
@@ -93,7 +94,7 @@ final class LeaderWatch implements PeerListener {
             LOG.info("the leader {} takes no connections any more", MemberIds.text(view.leaderId()));
             patience.leaderGone(true);
             if (!isGone(view)) {
-                patience.leaderGone(false); // it was found, or followed by another, while we said so
+                patience.leaderGone(false); // the leader reconnected or was replaced in the meantime
                 return;
             }
             int turn = turn(view.leaderId());
@@ -115,7 +116,7 @@ final class LeaderWatch implements PeerListener {
         return !transport.isConnected(memberId) && !transport.isPresent(memberId);
     }
 
-    /** When this member's turn is among the voters that are left; -1 for one without a vote. */
+    /** Returns this member's position in the election order of the remaining voters, or -1 if it is not a voter. */
     private int turn(long leaderId) {
         List<Long> voters = membership.current().listPeers().stream()
                 .map(PeerIds::memberId)

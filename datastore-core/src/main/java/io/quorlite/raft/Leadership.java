@@ -1,17 +1,20 @@
 package io.quorlite.raft;
 
 /**
- * What this member knows of who leads. Written by the apply thread alone, in the order of the log; read by any thread.
+ * This member's view of the current leader and term. Written only by the apply thread, in log order; read by any
+ * thread.
  */
 final class Leadership {
     /**
-     * @param leaderId the leader, 0 for none
-     * @param leading whether this member leads and accepts proposals
-     * @param ready whether its first entry of this term is applied, so that it may answer reads
+     * A consistent view of the leader and term.
+     *
+     * @param leaderId the leader's ID; 0 if there is none
+     * @param leading whether this member is the leader and accepts proposals
+     * @param ready whether this leader has applied its first entry of the term, so that it may serve reads
      */
     record View(long leaderId, long term, boolean leading, boolean ready) {}
 
-    /** Told after each change of leader or term, on the apply thread; must not block. */
+    /** Called on the apply thread after each change of leader or term. Must not block. */
     interface Listener {
         void leadershipChanged(View view);
     }
@@ -35,7 +38,8 @@ final class Leadership {
 
     void ready() {
         View now = view;
-        view = new View(now.leaderId(), now.term(), true, true); // the same leader in the same term: nobody is told
+        // leader and term are unchanged, so the listener is not called
+        view = new View(now.leaderId(), now.term(), true, true);
     }
 
     void following(long leaderId, long term) {

@@ -4,28 +4,29 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Keeps the log from being cut while a member that is there, or is being sent the database, has yet to come to the last
- * snapshot record: it would be sent another copy, and under load one after the other. What that may cost is bounded in
- * entries, bytes, time and by what is free on the disk; at a bound the log is cut, and kept again from there on. As the
- * engine cuts it at the record before, it may become twice as long. Belongs to the apply thread.
+ * Delays log compaction while a member that is connected or receiving a snapshot has not reached the last snapshot
+ * record. Otherwise that member would need another snapshot, and under load it would never catch up. The delay is
+ * limited by entries, bytes, time and free disk space; at a limit the log is compacted and retention starts again.
+ * SOFAJRaft compacts only up to the previous record, so the log can grow to twice the limits. Confined to the apply
+ * thread.
  */
 final class LogHold {
-    /** The log keeps a few bytes in memory for each entry, and goes through all of them when it is opened. */
+    /** Limited because the log keeps a few bytes in memory per entry, and scans all entries when it is opened. */
     static final long ENTRIES_MAX = 2_000_000;
 
     static final long BYTES_MAX = 2L << 30;
 
     static final long NANOS_MAX = TimeUnit.HOURS.toNanos(4);
 
-    /** What is kept is at most one part of so many of what is free. */
+    /** The retained log may use at most 1/{@code FREE_SHARE} of the free disk space. */
     static final int FREE_SHARE = 2;
 
-    /** Knows of the members. */
+    /** Reports whether other members still need old log entries. */
     interface Needs {
         /**
-         * Whether a log that begins after {@code index} would leave another member behind.
+         * Returns whether another member still needs entries at or before {@code index}.
          *
-         * @param away whether one counts that is not connected, but may be back in a moment
+         * @param away whether to count a disconnected member that may return shortly
          */
         boolean needs(long index, boolean away);
     }
@@ -42,17 +43,17 @@ final class LogHold {
         this.nanoTime = nanoTime;
     }
 
-    /** Whether a member has yet to come to {@code record}; any thread may ask. */
+    /** Returns whether a member has not yet reached the index {@code record}. May be called from any thread. */
     boolean isNeeded(long record) {
         return members.needs(record, true);
     }
 
     /**
-     * Whether the next record has to wait.
+     * Returns whether the next snapshot record, and with it compaction, must be delayed.
      *
-     * @param record the index of the last one
-     * @param entries that were applied since
-     * @param bytes of these
+     * @param record the index of the last snapshot record
+     * @param entries the number of entries applied since that record
+     * @param bytes the size of those entries
      * @param away as in {@link Needs#needs}
      */
     boolean holds(long record, long entries, long bytes, boolean away) {

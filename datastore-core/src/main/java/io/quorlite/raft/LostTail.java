@@ -6,13 +6,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A member whose log ends before what its database has applied. A leader that was killed may have left that: it applies
- * what its followers have made durable while its own disk still writes. A disk that lost acknowledged entries leaves
- * the same.
+ * The voting policy for a member whose log ends before its database's applied index. This can happen to a killed
+ * leader, which applies entries that its followers have synced while its own disk is still writing. It also happens if
+ * a disk loses acknowledged entries.
  *
- * <p>Nobody can tell the two apart, and nobody has to: what was applied is committed, so that each member which may
- * lead has it. Until a leader has sent the missing entries again, this one gives no vote to a candidate without them,
- * and is none itself: it might overwrite them in the name of a majority that includes it. Thread-safe.
+ * <p>The two cases are indistinguishable, and are handled alike: applied entries are committed, so every legitimate
+ * leader has them. Until a leader has resent the missing entries, this member does not stand for election and does not
+ * vote for candidates that lack them. Otherwise a majority that includes this member could overwrite them. Thread-safe.
  */
 final class LostTail implements Suffrage {
     private static final Logger LOG = LoggerFactory.getLogger(LostTail.class);
@@ -23,7 +23,9 @@ final class LostTail implements Suffrage {
     private final long appliedTerm;
     private volatile boolean missing;
 
-    /** @param lastIndex where the log ends, or the record that stands for its beginning */
+    /**
+     * @param lastIndex the last index of the log; for an empty log, the index before its start
+     */
     LostTail(String name, ObservedLogStorage log, Replica replica, long lastIndex) {
         this.name = name;
         this.log = log;

@@ -21,17 +21,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Changes the group by one member at a time, on the leader, in {@link ChangeSteps} on a thread of their own. What may
- * lead to a group without a majority is refused.
+ * Performs membership changes on the leader, one member at a time, as {@link ChangeSteps} on a dedicated thread.
+ * Rejects changes that could cost the cluster its quorum.
  *
- * <p>Where a change takes more than one step, the log says first what it is about, so that the next leader can finish
- * it: see {@link Standing} and {@link #mend}.
+ * <p>A multi-step change first records its intent in the log, so that the next leader can finish it; see
+ * {@link Standing} and {@link #mend}.
  */
 final class MemberChanges {
     private static final Logger LOG = LoggerFactory.getLogger(MemberChanges.class);
     private static final long REACH_MILLIS_MAX = 2_000;
     private static final long CATCH_UP_MILLIS_MAX = 5_000;
-    /** As long as a leader believes in silent members whose connections stand. */
+    /**
+     * How long to wait for the voters to respond. Equals the time for which a leader tolerates unresponsive but
+     * connected members.
+     */
     private static final long ANSWER_MILLIS_MAX = 2_000;
 
     private static final long FIRST_ENTRY_MILLIS_MAX = 5_000;
@@ -66,7 +69,7 @@ final class MemberChanges {
         worker.scheduleWithFixedDelay(this::mend, MEND_MILLIS, MEND_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    /** Whether two majorities may be needed at the moment. */
+    /** Returns whether a change is in progress, so that a joint configuration may require two majorities. */
     boolean underWay() {
         return busy.get() || steps.unanswered() || membership.joint();
     }
@@ -86,7 +89,8 @@ final class MemberChanges {
             try {
                 awaitFirstEntry();
                 run(change);
-                // The engine is a little ahead of what is applied: whoever looks after this sees the change.
+                // SOFAJRaft's configuration is slightly ahead of the applied one. Wait, so that the caller sees the
+                // change afterwards.
                 steps.await(SEEN_MILLIS_MAX, () -> membership.current().equals(engine.newestMembers()));
                 over();
                 result.complete(null);
@@ -122,7 +126,10 @@ final class MemberChanges {
         busy.set(false);
     }
 
-    /** The engine says in this way that it does not lead any more. */
+    /**
+     * Converts the {@code IllegalStateException} that SOFAJRaft throws after losing leadership to
+     * {@code LEADER_CHANGED}.
+     */
     private static Exception asRefusal(Exception e) {
         return e instanceof IllegalStateException
                 ? new ReplicationException(Kind.LEADER_CHANGED, String.valueOf(e.getMessage()))
@@ -146,8 +153,8 @@ final class MemberChanges {
     }
 
     /**
-     * Finishes what an earlier leader began, or this one before it stepped down: puts back who was out for a change of
-     * vote, forgets who was out for good.
+     * Finishes changes that a leader change interrupted. Adds members back as learners if they were taken out for a
+     * promotion or demotion, and marks members that were being removed as removed.
      */
     private void mend() {
         engine.endEndlessLease();
@@ -176,8 +183,8 @@ final class MemberChanges {
     }
 
     /**
-     * Only whom this member reaches is added. Its name and address are spread before anyone else has to connect to it;
-     * done when it has answered.
+     * Adds a learner, provided that the leader can reach it. The learner's name and address are replicated before other
+     * members have to connect to it. Returns after the learner has responded.
      */
     private void addLearner(Member member) throws ReplicationException, InterruptedException {
         long id = member.id();
@@ -220,7 +227,8 @@ final class MemberChanges {
     }
 
     /**
-     * The engine cannot turn a learner into a voter in place: it is removed and added. Found removed, it is only added.
+     * Promotes a learner. SOFAJRaft cannot do that in place, so the learner is removed and then added as a voter. If it
+     * is already removed, it is only added.
      */
     private void promote(long memberId) throws ReplicationException, InterruptedException {
         PeerId peer = PeerIds.of(memberId);
@@ -247,15 +255,15 @@ final class MemberChanges {
                     () -> node.listPeers().contains(peer));
         } catch (ReplicationException e) {
             if (e.kind() == Kind.MEMBERSHIP) {
-                putBack(memberId, peer); // it did not catch up; else who leads next does it
+                putBack(memberId, peer); // it did not catch up; after other errors the next leader adds it back
             }
             throw e;
         }
     }
 
     /**
-     * A learner is given a vote only if its log is as long as ours was at this moment: it then holds the configuration
-     * that made it a learner, without which it gives no vote, and the group does not wait for it.
+     * Waits until the learner's match index reaches the current commit index. The learner then has the configuration
+     * entry that added it, without which it grants no votes, and it does not delay commits as a voter.
      */
     private void awaitCaughtUp(long memberId) throws ReplicationException, InterruptedException {
         long wanted = node.getLastCommittedIndex();
@@ -285,7 +293,10 @@ final class MemberChanges {
         putBack(memberId, peer);
     }
 
-    /** Connections that stand are left alone, and the member itself may say something newer when it starts. */
+    /**
+     * Records a new peer address for a member. Established connections are unaffected, and the member may announce a
+     * newer address when it starts.
+     */
     private void move(long memberId, PeerAddress address) throws ReplicationException, InterruptedException {
         requireStaying(memberId);
         for (Member each : membership.members()) {
@@ -320,7 +331,7 @@ final class MemberChanges {
         } else if (membership.registry().find(memberId) == null) {
             throw refused("no member " + MemberIds.text(memberId));
         }
-        stand(memberId, Standing.REMOVED); // from now on its connections are refused, and it is told why
+        stand(memberId, Standing.REMOVED); // from now on its connections are rejected with the reason
     }
 
     private void requireRemovable(long memberId, PeerId peer) throws ReplicationException, InterruptedException {
@@ -336,8 +347,9 @@ final class MemberChanges {
     }
 
     /**
-     * A change is committed by a majority of the voters it leads to as well; without one the group would be stuck in
-     * it. So they are heard now: one that answered a moment ago may be the one that was just stopped.
+     * Checks that a majority of the new voters responds now. A change must also be committed by the new configuration,
+     * and the cluster would otherwise be stuck in joint consensus. Earlier responses do not count, because a member may
+     * have just been stopped.
      */
     private void requireMajority(String what, List<PeerId> voters) throws ReplicationException, InterruptedException {
         long asked = System.nanoTime();

@@ -23,15 +23,16 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Names, addresses and {@link Standing} of members: the engine's configuration holds their ids alone. Kept in a file,
- * spread by entries of the log that only this package understands, and given along with a copied database. Thread-safe.
+ * The names, addresses and {@link Standing} of members; SOFAJRaft's configuration holds only their IDs. The
+ * registry is stored in a file, replicated through log entries private to this package, and sent with each
+ * snapshot. Thread-safe.
  *
  * <pre>
- * list   version = 2 (4) | count (4) | per member: id (8) name (UTF) host (UTF) port (4) URLs (4)
- *        | per URL: UTF | standing (1)
- *        version 1 has no standing
- * file "members": list | CRC-32C of it (4)
- * entry  FE 'M' 'B' 'R' | list
+ * list            version = 2 (4) | count (4)
+ *                 | per member: id (8) name (UTF) host (UTF) port (4) URL count (4) URLs (UTF) standing (1)
+ *                 version 1 has no standing
+ * file "members"  list | CRC-32C of the list (4)
+ * log entry       FE 'M' 'B' 'R' | list
  * </pre>
  */
 final class MemberRegistry {
@@ -43,15 +44,15 @@ final class MemberRegistry {
     private static final int FORMER_TOLD_MAX = 1_000;
     private static final PeerAddress NOWHERE = new PeerAddress("unknown", 0);
 
-    /** What is known of an id. */
+    /** The registry's entry for one member ID. */
     private record Known(Member member, Standing standing) {}
 
     private final Path file;
     private final AddressBook book;
     private final TreeMap<Long, Known> known = new TreeMap<>();
-    /** What other members said, or heard of this one: not what only its own configuration says. */
+    /** Members as replicated through the log or a snapshot, excluding what comes only from the local configuration. */
     private final TreeMap<Long, Member> spread = new TreeMap<>();
-    /** Who was removed, as others said on a connection: the log may say so much later. */
+    /** IDs that peers reported as removed when connecting. The log entry may arrive much later. */
     private final Set<Long> gone = new HashSet<>();
 
     private boolean closed;
@@ -62,8 +63,8 @@ final class MemberRegistry {
     }
 
     /**
-     * Reads the file. It goes before what a member was first configured with, and {@code self} before both: a member
-     * knows best where it is, and of the others what they said last.
+     * Reads the registry file. Its entries override the {@code configured} initial members, and {@code self} overrides
+     * both, because a member knows its own address best.
      */
     static MemberRegistry open(Path file, AddressBook book, Member self, Collection<Member> configured)
             throws IOException {
@@ -88,29 +89,30 @@ final class MemberRegistry {
                 && Arrays.equals(data, 0, ENTRY_MAGIC.length, ENTRY_MAGIC, 0, ENTRY_MAGIC.length);
     }
 
-    /** An entry that spreads all members known here and a newcomer, who learns the others from it. */
+    /** Creates a log entry with all known members plus {@code newcomer}, which learns about the others from it. */
     synchronized byte[] entryWith(Member newcomer) {
         TreeMap<Long, Known> all = new TreeMap<>(known);
         all.put(newcomer.id(), new Known(plain(newcomer), standing(newcomer.id())));
         return entry(all.values());
     }
 
-    /** An entry that spreads what {@code member} says of itself, and nothing of others, who may know better by now. */
+    /**
+     * Creates a log entry with only {@code member}'s own data, so that it cannot overwrite newer data of other members.
+     */
     static byte[] entryOf(Member member) {
         return entry(List.of(new Known(plain(member), Standing.KNOWN)));
     }
 
     /**
-     * An entry that spreads what has become of a member, and not where it is: it may have said something newer itself.
+     * Creates a log entry that changes a member's state. It omits the address, because the member may have announced a
+     * newer one.
      */
     synchronized byte[] entryOf(long id, Standing standing) {
         Member found = member(id, false);
         return entry(List.of(new Known(new Member(id, found.name(), NOWHERE, false), standing)));
     }
 
-    /**
-     * An entry that removes everybody but {@code self}, as it must stand in the log of a group made of one survivor.
-     */
+    /** Creates a log entry that marks all members except {@code self} as removed, for forcing a single-node cluster. */
     synchronized byte[] entryOfSurvivor(Member self) {
         List<Known> all = new ArrayList<>();
         all.add(new Known(plain(self), Standing.KNOWN));
@@ -123,8 +125,8 @@ final class MemberRegistry {
     }
 
     /**
-     * What {@code member} says on a connection: where it is, and who was removed. Whoever replays the log meets those
-     * in it, from before their removal, and need not look for them.
+     * Encodes the message that {@code member} sends on a new connection: its address and the removed members. A peer
+     * that replays the log sees removed members in old configurations, and this message keeps it from dialing them.
      */
     synchronized byte[] introduction(Member member) {
         List<Known> told = new ArrayList<>();
@@ -137,8 +139,9 @@ final class MemberRegistry {
     }
 
     /**
-     * A member says where it is reached, on a connection of its own: one that moved cannot tell a leader in another
-     * way, who does not reach it. For connections only, as is what it says of others, until the log says it to all.
+     * Handles the message that a peer sends on a new connection. It is the only way for a member that changed its
+     * address to tell a leader that cannot reach it. The address and the reported removals affect only connections; the
+     * registry itself changes through the log.
      */
     synchronized void introduced(long id, byte[] introduction) throws IOException {
         for (Known each : decode(introduction)) {
@@ -152,17 +155,19 @@ final class MemberRegistry {
         }
     }
 
-    /** Whether nobody need connect to the member any more. */
+    /**
+     * Returns whether the member was removed, according to the log or to a peer, so that no connection to it is needed.
+     */
     synchronized boolean isGone(long id) {
         return removed(id) || gone.contains(id);
     }
 
-    /** Where one is reached that is not spoken of yet. */
+    /** Adds the address of a joining member to the address book before the log mentions that member. */
     void expected(Member newcomer) {
         book.put(newcomer.id(), newcomer.peerAddress());
     }
 
-    /** Whether everybody has been told of {@code member} as it is now. */
+    /** Returns whether {@code member}'s current name and addresses have been replicated to all members. */
     synchronized boolean hasSpread(Member member) {
         return plain(member).equals(spread.get(member.id()));
     }
@@ -178,7 +183,7 @@ final class MemberRegistry {
         learn(Arrays.copyOfRange(entry, ENTRY_MAGIC.length, entry.length));
     }
 
-    /** Takes over an encoded list, durably. */
+    /** Merges an encoded member list into the registry and stores the result durably. */
     synchronized void learn(byte[] list) throws IOException {
         List<Known> learnt = decode(list);
         for (Known each : learnt) {
@@ -191,7 +196,7 @@ final class MemberRegistry {
         }
     }
 
-    /** Nothing is written from now on: the directory may be another's. */
+    /** Stops writing the file, because another process may own the directory from now on. */
     synchronized void close() {
         closed = true;
     }
@@ -213,7 +218,7 @@ final class MemberRegistry {
         return encode(known.values());
     }
 
-    /** The member with this id, with or without a vote; one never heard of has its id for a name. */
+    /** Returns the member with this ID and the given role. An unknown member has its hexadecimal ID as its name. */
     synchronized Member member(long id, boolean learner) {
         Member found = find(id);
         return found == null
@@ -226,7 +231,7 @@ final class MemberRegistry {
         return found == null ? null : found.member();
     }
 
-    /** What has become of an id; KNOWN also for one never heard of, about which there is nothing else to say. */
+    /** Returns the state of a member ID. An unknown ID also gets the initial state {@code KNOWN}. */
     synchronized Standing standing(long id) {
         Known found = known.get(id);
         return found == null ? Standing.KNOWN : found.standing();
@@ -236,7 +241,7 @@ final class MemberRegistry {
         return standing(id) == Standing.REMOVED;
     }
 
-    /** The ids with this standing. */
+    /** Returns the IDs of the members in the given state. */
     synchronized List<Long> with(Standing standing) {
         return known.values().stream()
                 .filter(each -> each.standing() == standing)
@@ -244,7 +249,7 @@ final class MemberRegistry {
                 .toList();
     }
 
-    /** Who was removed, under the name that it had. */
+    /** Returns the removed members, with their last names and addresses. */
     synchronized List<Member> former() {
         return known.values().stream()
                 .filter(each -> each.standing() == Standing.REMOVED)
@@ -271,7 +276,7 @@ final class MemberRegistry {
 
     private static Known merged(Known before, Known learnt) {
         Member now = learnt.member().peerAddress().equals(NOWHERE) ? before.member() : learnt.member();
-        if (now.clientUrls().isEmpty()) { // whoever says nothing of them takes nothing back
+        if (now.clientUrls().isEmpty()) { // an update without client URLs keeps the known ones
             now = new Member(
                     now.id(),
                     now.name(),

@@ -16,10 +16,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who is in the group, as far as this member has applied the log. Written by the apply thread, read by any.
+ * The cluster's membership as of this member's applied index. Written by the apply thread; read by any thread.
  *
- * <p>The engine tells its state machine of joint stages only, and without learners; so the configuration comes from the
- * log itself, at the applied index.
+ * <p>SOFAJRaft reports configurations to the state machine only for joint stages, and without learners. The
+ * configuration is therefore read from the log.
  */
 final class Membership {
     private final long selfId;
@@ -29,8 +29,8 @@ final class Membership {
     private final @Nullable PeerTransport transport;
     private volatile Configuration current;
     private volatile List<Member> members;
-    private volatile long expected; // to be connected to beside the members; 0 for nobody
-    private volatile Set<Long> newcomers = Set.of(); // likewise
+    private volatile long expected; // a non-member to stay connected to; 0 for none
+    private volatile Set<Long> newcomers = Set.of(); // joining members to stay connected to
     private final boolean configured;
 
     Membership(
@@ -64,12 +64,15 @@ final class Membership {
         return registry;
     }
 
-    /** Whether this member knows of any configuration of its group: a newcomer does not before it has received one. */
+    /**
+     * Returns whether this member knows any configuration of its cluster. A joining member does not until it has
+     * received one.
+     */
     boolean known() {
         return configured || log.configurationAt(Long.MAX_VALUE) != null;
     }
 
-    /** Whether the member votes by the newest configuration in the log, applied or not. */
+    /** Returns whether the member is a voter in the newest configuration in the log, applied or not. */
     boolean isNewestVoter(long memberId) {
         PeerId peer = PeerIds.of(memberId);
         LoggedConfiguration newest = log.configurationAt(Long.MAX_VALUE);
@@ -78,13 +81,13 @@ final class Membership {
                 : newest.members().contains(peer) || newest.oldMembers().contains(peer);
     }
 
-    /** Keeps a connection to one that is out of the group for the moment; 0 for nobody. */
+    /** Keeps a connection to a member that is temporarily outside the configuration. Pass 0 for none. */
     void expect(long memberId) {
         expected = memberId;
         connect();
     }
 
-    /** As {@link io.quorlite.replication.Replication#reach}. */
+    /** Keeps connections to the given joining members, and returns the IDs of those that are connected. */
     Set<Long> reach(Collection<Member> wanted) {
         wanted.forEach(registry::expected);
         Set<Long> ids = wanted.stream().map(Member::id).collect(Collectors.toUnmodifiableSet());
@@ -95,20 +98,20 @@ final class Membership {
         return ids.stream().filter(this::reaches).collect(Collectors.toUnmodifiableSet());
     }
 
-    /** As {@link MemberRegistry#introduced}. */
+    /** Handles a peer's address announcement ({@link MemberRegistry#introduced}) and updates the connections. */
     void introduced(long id, byte[] introduction) throws IOException {
         registry.introduced(id, introduction);
         connect();
     }
 
-    /** Whether a connection to the member stands. */
+    /** Returns whether this member has an outbound connection to the given member. */
     boolean reaches(long memberId) {
         return transport != null && transport.isConnected(memberId);
     }
 
     /**
-     * Whether the voters that connections stand to could elect a leader with this member. The engine asks those of the
-     * newest configuration in its log, applied or not.
+     * Returns whether this member and the connected voters form a quorum. Uses the newest configuration in the log,
+     * applied or not, as SOFAJRaft does for elections.
      */
     boolean reachesMajority() {
         LoggedConfiguration newest = log.configurationAt(Long.MAX_VALUE);
@@ -126,7 +129,10 @@ final class Membership {
         return reached > voters.size() / 2;
     }
 
-    /** Members that were taken out of the group to change their vote, or to be removed, and are out of it still. */
+    /**
+     * Returns the members in the given state that are not in the configuration. They were taken out for a promotion,
+     * demotion or removal that has not finished.
+     */
     List<Long> strayed(Standing standing) {
         return strayed(standing, current);
     }
@@ -138,18 +144,21 @@ final class Membership {
                 .toList();
     }
 
-    /** Whether this member knows itself to be removed. */
+    /** Returns whether this member's registry marks it as removed. */
     boolean selfRemoved() {
         return registry.removed(selfId);
     }
 
-    /** Whether the newest configuration in the log needs two majorities. */
+    /** Returns whether the newest configuration in the log is a joint configuration. */
     boolean joint() {
         LoggedConfiguration newest = log.configurationAt(Long.MAX_VALUE);
         return newest != null && newest.joint();
     }
 
-    /** The log knows better than what the group began with; where it does not reach back so far, its newest will do. */
+    /**
+     * Replaces the initial configuration with the logged one at the applied index. If the log has none up to that
+     * index, uses its newest.
+     */
     private void opened() {
         LoggedConfiguration now = log.configurationAt(replica.appliedIndex());
         LoggedConfiguration logged = now == null ? log.configurationAt(Long.MAX_VALUE) : now;
@@ -160,7 +169,7 @@ final class Membership {
         }
     }
 
-    /** Entries up to {@code index} are applied. On the apply thread. */
+    /** Updates the membership after the entries up to {@code index} have been applied. Runs on the apply thread. */
     void applied(long index) {
         LoggedConfiguration now = log.configurationAt(index);
         if (now != null && now.members() != current) {
@@ -168,7 +177,10 @@ final class Membership {
         }
     }
 
-    /** As {@link #applied}, and tells the replica also where nothing changed. */
+    /**
+     * Recomputes the member list at {@code index}, even if the configuration is unchanged, and notifies the replica if
+     * the list differs.
+     */
     void refresh(long index) {
         LoggedConfiguration now = log.configurationAt(index);
         take(now == null ? current : now.members());
@@ -180,7 +192,8 @@ final class Membership {
         take(current);
         for (long removed : registry.with(Standing.REMOVED)) {
             if (transport != null && !removedBefore.contains(removed)) {
-                transport.disconnectInbound(removed, "it was removed from the cluster"); // told so when it comes again
+                // it learns why when it reconnects
+                transport.disconnectInbound(removed, "it was removed from the cluster");
             }
         }
     }
@@ -195,25 +208,28 @@ final class Membership {
         }
     }
 
-    /** Whoever comes last has seen the newest of what it depends on. */
+    /** Updates the set of peers to stay connected to. Synchronized, so that the last caller sees the newest state. */
     private synchronized void connect() {
         if (transport != null) {
             List<Long> kept = new ArrayList<>();
             members.forEach(member -> kept.add(member.id()));
             LoggedConfiguration newest = log.configurationAt(Long.MAX_VALUE);
-            if (newest != null) { // who is in it alone may have to vote
+            if (newest != null) { // voters that are only in an unapplied configuration may have to vote
                 newest.members().listPeers().forEach(voter -> kept.add(PeerIds.memberId(voter)));
             }
             if (expected != 0) {
                 kept.add(expected);
             }
             kept.addAll(newcomers);
-            kept.removeIf(registry::isGone); // who replays the log meets them again
+            kept.removeIf(registry::isGone); // a log replay passes through configurations with removed members
             transport.keepConnected(kept);
         }
     }
 
-    /** Who is out of the configuration to change its vote is a member all the time, and has none. */
+    /**
+     * Returns the members of a configuration. A member that was taken out temporarily for a promotion or demotion is
+     * included as a learner.
+     */
     private List<Member> membersOf(Configuration configuration) {
         List<Member> all = new ArrayList<>();
         for (PeerId peer : configuration.listPeers()) {

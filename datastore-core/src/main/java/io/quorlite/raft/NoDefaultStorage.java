@@ -9,7 +9,10 @@ import io.quorlite.sofajraft.storage.RaftMetaStorage;
 import io.quorlite.sofajraft.storage.SnapshotStorage;
 import io.quorlite.sofajraft.util.SPI;
 
-/** The engine insists on a default for its stores, found as a service; each node of ours brings its own. */
+/**
+ * A placeholder for the default storage factory that SOFAJRaft requires as a service. It is never used, because each
+ * node supplies its own stores.
+ */
 @SPI
 public final class NoDefaultStorage implements JRaftServiceFactory {
     @Override

@@ -9,7 +9,10 @@ import io.quorlite.sofajraft.storage.LogStorage;
 import io.quorlite.sofajraft.storage.RaftMetaStorage;
 import io.quorlite.sofajraft.storage.SnapshotStorage;
 
-/** Hands one node its stores, which are open already: what is wrong with them was told before the engine starts. */
+/**
+ * Supplies a SOFAJRaft node with stores that are already open, so that errors in opening them are reported before
+ * SOFAJRaft starts.
+ */
 record NodeStorage(LogStorage log, RaftMetaStorage votes, SnapshotStorage snapshots) implements JRaftServiceFactory {
     @Override
     public LogStorage createLogStorage(String uri, RaftOptions options) {

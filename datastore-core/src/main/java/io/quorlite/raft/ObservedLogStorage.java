@@ -18,16 +18,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A log store that remembers the configurations in it, which the engine does not show to its followers, and refuses to
- * drop an entry that the database has not durably applied. Called by the engine's log thread; the questions are for any
- * thread.
+ * A log store wrapper that tracks the configuration entries, which SOFAJRaft does not expose on followers. It also
+ * refuses to drop entries that the database has not durably applied. SOFAJRaft's log thread changes it; any thread may
+ * query it.
  */
 final class ObservedLogStorage implements LogStorage {
     private static final Logger LOG = LoggerFactory.getLogger(ObservedLogStorage.class);
 
     /** A configuration entry of the log. */
     record LoggedConfiguration(long index, Configuration members, Configuration oldMembers) {
-        /** Whether two majorities are needed: the change to it is not finished. */
+        /** Returns whether this is a joint configuration, which needs a majority of both the old and the new voters. */
         boolean joint() {
             return !oldMembers.isEmpty();
         }
@@ -40,13 +40,14 @@ final class ObservedLogStorage implements LogStorage {
     private final long appliedIndex;
     private final long completeIndex;
     private final Set<Long> recovered = new HashSet<>(); // indexes of configurations; not changed after init
-    private volatile long skippedTo; // of what is in the log at the start, the last that the database needs nothing of
+    private volatile long skippedTo; // the last entry present at startup whose data the database does not need
     private volatile @Nullable Thread skipping;
     private Runnable opened = () -> {};
 
     /**
-     * @param appliedIndex what the database has applied at the start
-     * @param completeIndex behind which the log is needed all the same
+     * @param appliedIndex the database's applied index at startup
+     * @param completeIndex the index after which entries must still be replayed, which may be below
+     *     {@code appliedIndex}
      */
     ObservedLogStorage(LogStorage log, long durableIndex, long appliedIndex, long completeIndex) {
         this.log = log;
@@ -55,19 +56,19 @@ final class ObservedLogStorage implements LogStorage {
         this.completeIndex = completeIndex;
     }
 
-    /** Has {@code task} run when the configurations in the log are known, which is before anything is applied. */
+    /** Registers a task to run once the log's configurations are known, which is before any entry is applied. */
     void whenOpened(Runnable task) {
         opened = task;
     }
 
-    /** The database has durably applied everything up to {@code index}. */
+    /** Records that the database has durably applied all entries up to {@code index}. */
     void durablyApplied(long index) {
         durableIndex = Math.max(durableIndex, index);
     }
 
     /**
-     * Whoever calls skips what the database had applied at the start, to which the engine leads it entry by entry: from
-     * now on it is given those without their data, and the log is not read for them. For the apply thread.
+     * Makes the log return already applied entries without their data to the calling thread, which must be the apply
+     * thread. SOFAJRaft replays those entries one by one at startup, and this avoids reading them from disk.
      */
     void skipApplied() {
         if (skipping == null) {
@@ -75,20 +76,23 @@ final class ObservedLogStorage implements LogStorage {
         }
     }
 
-    /** The last index that is durable in this log. */
+    /** Returns the last index that is durable in this log. */
     long durableLastIndex() {
         return lastIndex;
     }
 
-    /** Whether a log that ends with entry {@code index} of {@code term} is further than what is durable of this one. */
-    @SuppressWarnings("deprecation") // the engine's own method for a term
+    /**
+     * Returns whether a log whose last entry has the given term and index is more up to date than this log's durable
+     * part.
+     */
+    @SuppressWarnings("deprecation") // SOFAJRaft deprecates getTerm
     boolean endsBefore(long term, long index) {
         long last = lastIndex;
-        long lastTerm = last == 0 ? 0 : log.getTerm(last); // 0 where a snapshot stands for all of it
+        long lastTerm = last == 0 ? 0 : log.getTerm(last); // 0 if a snapshot has replaced the whole log
         return lastTerm == 0 || lastTerm == term ? last < index : lastTerm < term;
     }
 
-    /** The configuration that holds at {@code index}, or null where the log has none up to it. */
+    /** Returns the configuration in effect at {@code index}, or null if the log has none up to that index. */
     @Nullable LoggedConfiguration configurationAt(long index) {
         synchronized (configurations) {
             Map.Entry<Long, LoggedConfiguration> found = configurations.floorEntry(index);
@@ -96,7 +100,7 @@ final class ObservedLogStorage implements LogStorage {
         }
     }
 
-    /** The configuration of a snapshot, which stands in place of the log before it. */
+    /** Records the configuration of a snapshot, which replaces the log before it. */
     void snapshotLoaded(LoggedConfiguration configuration) {
         synchronized (configurations) {
             configurations.putIfAbsent(configuration.index(), configuration);
@@ -121,7 +125,7 @@ final class ObservedLogStorage implements LogStorage {
         return true;
     }
 
-    /** Options that note which entries are configurations. */
+    /** Wraps the options to record the indexes of the configuration entries that the log recovers. */
     private LogStorageOptions noting(LogStorageOptions options) {
         ConfigurationManager engines = options.getConfigurationManager();
         LogStorageOptions own = new LogStorageOptions();
@@ -153,7 +157,7 @@ final class ObservedLogStorage implements LogStorage {
     }
 
     @Override
-    @SuppressWarnings("deprecation") // the engine's own method for a term
+    @SuppressWarnings("deprecation") // SOFAJRaft deprecates getTerm
     public LogEntry getEntry(long index) {
         if (index > skippedTo || recovered.contains(index) || Thread.currentThread() != skipping) {
             return log.getEntry(index);
@@ -166,7 +170,7 @@ final class ObservedLogStorage implements LogStorage {
 
     @Override
     @Deprecated
-    @SuppressWarnings("InlineMeSuggester") // the engine's own method, to be kept
+    @SuppressWarnings("InlineMeSuggester") // overrides a deprecated SOFAJRaft method
     public long getTerm(long index) {
         return log.getTerm(index);
     }
@@ -224,7 +228,10 @@ final class ObservedLogStorage implements LogStorage {
         return done;
     }
 
-    /** False stops the node, which is right: it was about to forget entries that only the log still has. */
+    /**
+     * Returns whether the database has durably applied all entries before {@code firstIndexKept}. False stops the node,
+     * which is intended, because the entries would be lost.
+     */
     private boolean mayDrop(long firstIndexKept) {
         if (firstIndexKept - 1 <= durableIndex) {
             return true;
@@ -241,7 +248,7 @@ final class ObservedLogStorage implements LogStorage {
             configurations.tailMap(configuration.index(), true).clear();
             configurations.put(configuration.index(), configuration);
             while (configurations.size() > 1 && configurations.higherKey(configurations.firstKey()) <= durableIndex) {
-                configurations.pollFirstEntry(); // superseded before the point the log may be cut at
+                configurations.pollFirstEntry(); // superseded at or before the durable index
             }
         }
     }

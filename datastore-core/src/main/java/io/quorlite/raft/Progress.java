@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** How far the other members have come, where this one leads. Thread-safe. */
+/** The leader's view of the other members' replication progress. Thread-safe. */
 final class Progress {
-    /** A member that is silent for longer is not being restarted: it is gone. */
+    /** A member that is unreachable for longer is considered down, not restarting. */
     private static final long RESTART_MILLIS_MAX = 60_000;
 
     private final long selfId;
@@ -41,7 +41,7 @@ final class Progress {
         this.aliveMillis = electionTimeout.toMillis(); // a few heartbeats
     }
 
-    /** Of each of {@code members}; empty where this member does not lead. */
+    /** Returns the progress of each of {@code members}, or an empty list if this member is not the leader. */
     List<MemberProgress> of(List<Member> members) {
         List<MemberProgress> all = new ArrayList<>();
         Leadership.View view = leadership.view();
@@ -70,20 +70,21 @@ final class Progress {
         return new MemberProgress(memberId, seen.matchIndex(), silentMillis, seen.copying());
     }
 
-    /** The last index that the member's log shares with ours for certain. */
+    /** Returns the highest index up to which the member's log is known to match the leader's. */
     long matchIndex(long memberId) {
         return answers.view(memberId, leadership.view().term()).matchIndex();
     }
 
-    /** Whether the member answered just now. */
+    /** Returns whether the member responded within the last election timeout. */
     boolean alive(long memberId) {
         return memberId == selfId
                 || answers.view(memberId, leadership.view().term()).heardWithin(aliveMillis);
     }
 
     /**
-     * Whether one of {@code members} has yet to come to {@code index} and is connected, was sent the database, or,
-     * where {@code away}, may be back in a moment. False where this member does not lead.
+     * Returns whether a recently active member has a match index below {@code index}. The member must be connected or
+     * have been sent a snapshot in this term, unless {@code away} is true. Returns false if this member is not the
+     * leader.
      */
     boolean anyBehind(List<Member> members, long index, boolean away) {
         Leadership.View view = leadership.view();
@@ -106,13 +107,13 @@ final class Progress {
         return transport != null && transport.isConnected(memberId);
     }
 
-    /** Whether the member answered after {@code nanos}, of {@link System#nanoTime}. */
+    /** Returns whether the member responded after the {@link System#nanoTime} value {@code nanos}. */
     boolean heardSince(long memberId, long nanos) {
         return memberId == selfId
                 || answers.view(memberId, leadership.view().term()).silentNanos() < System.nanoTime() - nanos;
     }
 
-    /** The voter that answered just now and has come furthest, other than this member; 0 for none. */
+    /** Returns the most up-to-date of the other voters that are responding, or 0 if there is none. */
     long successor(Collection<PeerId> voters) {
         long best = 0;
         long furthest = -1;

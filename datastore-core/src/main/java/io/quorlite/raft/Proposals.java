@@ -20,14 +20,14 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes proposals to the log: into the engine where this member leads, to the leader where another does. Bounded in
- * entries and bytes between acceptance and outcome. Thread-safe.
+ * Submits proposals to SOFAJRaft if this member is the leader, and otherwise forwards them to the leader. Limits the
+ * number and size of in-flight proposals. Thread-safe.
  *
- * <p>Forwarded, a proposal is {@code term (8) entry}; the leader takes it in that term or not at all, and answers once
- * it is applied there, refused, or of unknown outcome.
+ * <p>A forwarded proposal is encoded as {@code term (8) entry}. The leader accepts it only in that term, and responds
+ * once it has applied or rejected the entry, or the outcome is unknown.
  */
 final class Proposals {
-    /** Hears one proposal's end. Any thread; must not block. */
+    /** Receives the outcome of one proposal. Called on any thread; must not block. */
     private interface Ending {
         void applied();
 
@@ -68,8 +68,8 @@ final class Proposals {
     }
 
     /**
-     * Handles a forwarded proposal. Runs on the event loop and does not block: the engine's queue refuses when it is
-     * full.
+     * Handles a forwarded proposal. Runs on the event loop and does not block, because SOFAJRaft rejects proposals if
+     * its queue is full.
      */
     void proposeFor(byte[] request, PeerReply reply) {
         if (request.length <= Long.BYTES) {
@@ -94,7 +94,7 @@ final class Proposals {
     }
 
     private void proposeHere(byte[] entry, ProposalListener listener, long term) {
-        listener.sent(term); // first: it may be applied before apply() below returns
+        listener.sent(term); // first, because the entry may be applied before append() returns
         append(entry, term, new LocalEnding(listener));
     }
 
@@ -128,7 +128,7 @@ final class Proposals {
 
     private static void tell(ProposalListener listener, Answer answer) {
         switch (answer.outcome()) {
-            case DONE -> {} // the committed stream tells
+            case DONE -> {} // the proposer sees success when it applies the entry
             case REFUSED -> listener.refused(answer.reason());
             case UNKNOWN -> listener.unknown(answer.reason());
         }
@@ -175,7 +175,7 @@ final class Proposals {
         }
 
         @Override
-        public void applied() {} // the committed stream tells
+        public void applied() {} // the proposer sees success when it applies the entry
 
         @Override
         public void refused(ReplicationException reason) {
@@ -211,7 +211,7 @@ final class Proposals {
         }
     }
 
-    /** What the engine runs once per task: after it was applied here, or when it gives it up. */
+    /** The callback that SOFAJRaft runs once per proposal, after the entry was applied locally or has failed. */
     private final class AppendClosure implements Closure {
         private final Ending ending;
         private final int length;

@@ -12,27 +12,27 @@ import org.jspecify.annotations.Nullable;
 /**
  * The settings of a {@link RaftReplication}.
  *
- * @param directory holds log, votes and snapshot record; of this member alone
- * @param staging holds copies of databases on their way in or out; of this member alone, and where its database is,
- *     which a copy becomes by a new name
- * @param clusterId members of another cluster are refused
+ * @param directory holds the log, the vote and the snapshot record; exclusive to this member
+ * @param staging holds snapshots in transit; exclusive to this member, and on the database's file system, because a
+ *     snapshot is installed by renaming it
+ * @param clusterId peers with another cluster ID are rejected
  * @param self this member
- * @param initialMembers the members a new group starts with, this one among them; empty for a newcomer that waits to be
- *     added to a group
- * @param networked whether this member opens a port for others and connects to them; a group of one without is alone
- *     for good
- * @param listen where other members reach this one
- * @param security mutual TLS with them, null for plain text
- * @param electionTimeout how long an election may take; a leader that is silent while its connections stand is replaced
- *     after four to eight of them
- * @param forwardTimeout how long a forwarded proposal or question may take
- * @param logSegmentBytes length of a log segment; four of them are a reason for a snapshot record, too, unless another
- *     member still needs what would be cut
- * @param logTailEntries entries that stay in the log for followers that lag a little
- * @param snapshotEntries applied entries between two snapshot records, which are where the log may be cut
- * @param entryBytesMax the longest entry
- * @param inFlightEntriesMax proposals that may wait for their outcome here
- * @param inFlightBytesMax their bytes
+ * @param initialMembers the members of a new cluster, including this one; empty for a member that waits to be added to
+ *     a running cluster
+ * @param networked whether this member listens for peers and connects to them; if not, it is a single-node cluster that
+ *     cannot grow
+ * @param listen the address on which this member accepts peer connections
+ * @param security the mutual TLS settings for peers; null for plain text
+ * @param electionTimeout the time allowed for an election; an unresponsive leader with open connections is replaced
+ *     after four to eight timeouts
+ * @param forwardTimeout the timeout for a proposal or request forwarded to the leader
+ * @param logSegmentBytes the size of a log segment; applying four segments' worth of data also triggers a snapshot
+ *     record, unless another member still needs the old entries
+ * @param logTailEntries the number of entries retained for followers that lag slightly
+ * @param snapshotEntries the number of applied entries between two snapshot records, at which the log can be compacted
+ * @param entryBytesMax the maximum size of an entry
+ * @param inFlightEntriesMax the maximum number of in-flight proposals on this member
+ * @param inFlightBytesMax the maximum total size of in-flight proposals on this member
  */
 public record RaftConfig(
         Path directory,
@@ -52,7 +52,7 @@ public record RaftConfig(
         int inFlightEntriesMax,
         long inFlightBytesMax) {
 
-    /** Mutual TLS between members, and the look at the certificate that follows it. */
+    /** The mutual TLS identity for peer connections, and the certificate check that runs after the TLS handshake. */
     public record Security(TlsIdentity identity, CertificateCheck check) {}
 
     public RaftConfig {
@@ -79,12 +79,12 @@ public record RaftConfig(
         }
     }
 
-    /** The defaults, which suit members on one LAN. */
+    /** Returns a builder with defaults that suit members on one LAN. */
     public static Builder builder(Path directory, long clusterId, Member self) {
         return new Builder(directory, clusterId, self);
     }
 
-    /** Collects settings. Not thread-safe. */
+    /** A builder for {@link RaftConfig}. Not thread-safe. */
     public static final class Builder {
         private final Path directory;
         private final long clusterId;
@@ -122,7 +122,9 @@ public record RaftConfig(
             return this;
         }
 
-        /** Opens the port also in a group of one, so that it can grow; larger groups always do. */
+        /**
+         * Sets whether a single-node cluster opens its peer port, so that it can grow. Larger clusters always open it.
+         */
         public Builder networked(boolean opensPort) {
             networked = opensPort;
             return this;

@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One running node of the engine and everything around it, wired once. Thread-safe. */
+/** One running SOFAJRaft node, wired together with its stores, transport and supporting components. Thread-safe. */
 final class RaftMember {
     private static final Logger LOG = LoggerFactory.getLogger(RaftMember.class);
     private static final long HAND_OVER_MILLIS_MAX = 1_000;
@@ -153,8 +153,8 @@ final class RaftMember {
     }
 
     /**
-     * Without a network, a group is known in this process only: two with the same name must not meet in the engine's
-     * registry.
+     * Returns SOFAJRaft's group ID. A non-networked member gets a unique suffix, so that two with the same cluster ID
+     * do not collide in SOFAJRaft's process-wide registry.
      */
     private static String groupId(RaftConfig config) {
         String id = "q" + Long.toHexString(config.clusterId());
@@ -181,7 +181,11 @@ final class RaftMember {
         return executor;
     }
 
-    /** @param timers as in {@link RaftPorts} */
+    /**
+     * Starts the transport and SOFAJRaft.
+     *
+     * @param timers wraps the election, vote and step-down timers; see {@link RaftPorts}
+     */
     void start(UnaryOperator<Timer> timers) throws IOException {
         boolean started = false;
         try {
@@ -224,7 +228,10 @@ final class RaftMember {
         rpc.init(null);
     }
 
-    /** Without any configuration of the group the engine would give its vote to anybody. */
+    /**
+     * Creates this member's voting policy. Among other things it denies votes until a configuration is known, because
+     * SOFAJRaft would then vote for any candidate.
+     */
     private Suffrage suffrage() {
         return new Suffrage() {
             @Override
@@ -251,7 +258,7 @@ final class RaftMember {
         };
     }
 
-    /** It learns of its removal from the log, if it got that far, or from a peer that knows of it. */
+    /** Stops this member if it was removed from the cluster. It learns that from its own log or from a peer. */
     private void watchForRemoval() {
         if (membership.selfRemoved()) {
             removed("its log says so");
@@ -321,7 +328,7 @@ final class RaftMember {
         return result;
     }
 
-    /** See {@link io.quorlite.replication.Replication#fetchDatabase}. */
+    /** Downloads and installs the leader's snapshot; see {@link io.quorlite.replication.Replication#fetchDatabase}. */
     CompletableFuture<Void> fetchDatabase(long leastIndex, Replication.Installation installation) {
         Leadership.View view = leadership.view();
         if (receiver == null || view.leading() || view.leaderId() == 0) {
@@ -341,7 +348,10 @@ final class RaftMember {
                 .whenComplete((answer, error) -> reply.send(error == null ? whole(answer) : Answer.failed(error)));
     }
 
-    /** An answer that no frame can carry is refused for what it is, or its asker would ask again. */
+    /**
+     * Encodes a response, or a {@code TOO_LARGE} error if it does not fit in a frame. With a generic error the caller
+     * would retry.
+     */
     private byte[] whole(byte[] answer) {
         byte[] done = Answer.done(answer);
         return transport == null || done.length <= transport.config().payloadBytesMax()
@@ -360,13 +370,16 @@ final class RaftMember {
                 committed = node.getLastCommittedIndex();
                 last = node.getLastLogIndex();
             } catch (IllegalStateException e) {
-                role = ReplicationStatus.Role.STOPPED; // since we looked
+                role = ReplicationStatus.Role.STOPPED; // the node stopped after its state was read
             }
         }
         return new ReplicationStatus(config.self().id(), role, view.term(), view.leaderId(), committed, last);
     }
 
-    /** A leader is one that knows it, so that role, leader and term go together. */
+    /**
+     * Maps SOFAJRaft's state to a role. Reports {@code LEADER} only if {@code view} agrees, so that role, leader and
+     * term are consistent.
+     */
     private ReplicationStatus.Role role(State state, Leadership.View view) {
         if (failed()) {
             return ReplicationStatus.Role.STOPPED;
@@ -414,7 +427,7 @@ final class RaftMember {
         return new ReplicationCounts(syncs, Math.max(0, entries), snapshots.isHeld(), peers);
     }
 
-    /** For tests that do what an interrupted change left. */
+    /** Returns the SOFAJRaft node, for tests that simulate an interrupted membership change. */
     Node node() {
         return node;
     }
@@ -443,9 +456,9 @@ final class RaftMember {
     }
 
     /**
-     * Another leader now costs milliseconds, an election later an election timeout. Tried until it is done, or until it
-     * has taken so long that an election is no worse: a change of members may be under way, or the successor may fall
-     * silent.
+     * Transfers leadership before shutdown, which takes milliseconds instead of an election timeout. Retries, because a
+     * membership change may be in progress or the target may stop responding, and gives up after a second, when an
+     * election is no slower.
      */
     private void handOver() {
         long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(HAND_OVER_MILLIS_MAX);

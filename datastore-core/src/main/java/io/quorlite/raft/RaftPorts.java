@@ -9,15 +9,15 @@ import io.quorlite.sofajraft.util.timer.Timer;
 import java.util.function.UnaryOperator;
 
 /**
- * What a member's engine has of the world.
+ * The environment of a member's Raft node, which simulations replace.
  *
- * @param disk holds log and votes
- * @param timers makes the timers of elections, votes and of a leader that hears nobody out of real ones
+ * @param disk stores the log and the vote
+ * @param timers wraps the real election, vote and step-down timers
  */
 record RaftPorts(Disk disk, Transports transports, UnaryOperator<Timer> timers) {
     static final RaftPorts REAL = new RaftPorts(Disk.local(), PeerTransport::new, UnaryOperator.identity());
 
-    /** Makes the transport of a member. */
+    /** Creates the peer transport of a member. */
     interface Transports {
         PeerTransport create(PeerTransportConfig config, AddressBook book, Admission admission);
     }

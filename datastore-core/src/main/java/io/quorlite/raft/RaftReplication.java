@@ -33,22 +33,26 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicated log on SOFAJRaft, with our own stores and transport. Thread-safe. Settings and guards:
- * {@link EngineOptions}, {@link ReplicaStateMachine}, {@link Proposals}, {@link ReadBarriers}.
+ * The replicated log, implemented with SOFAJRaft and our own stores and transport. Thread-safe. For settings and
+ * safety checks, see {@link EngineOptions}, {@link ReplicaStateMachine}, {@link Proposals} and
+ * {@link ReadBarriers}.
  *
  * <pre>
- * directory/log        segments of the log
- * directory/vote       term and vote
- * directory/snapshot   {@link SnapshotRecord}
- * directory/members    {@link MemberRegistry}
- * staging              copies of databases on their way in or out; those on their way out are deleted at start
+ * directory/log       log segments
+ * directory/vote      term and vote
+ * directory/snapshot  {@link SnapshotRecord}
+ * directory/members   {@link MemberRegistry}
+ * staging             snapshots in transit; outgoing ones are deleted at startup
  * </pre>
  */
 public final class RaftReplication implements Replication {
-    /** The longest frame between members, where entries are not longer still. */
+    /** The frame size limit between members. It is raised if the entry size limit requires that. */
     private static final int FRAME_BYTES = 16 << 20;
 
-    /** What a frame holds beside the entry that made it long: shorter ones before it, and the engine's words. */
+    /**
+     * The space in a frame beyond its largest entry: for smaller entries batched before it, and for SOFAJRaft's own
+     * fields.
+     */
     private static final int FRAME_OVERHEAD_BYTES = 1 << 20;
 
     private static final long OUTBOUND_BYTES = 64L << 20;
@@ -76,12 +80,14 @@ public final class RaftReplication implements Replication {
                 : transport.tls(security.identity(), security.check()).build();
     }
 
-    /** @param transportConfig for the peer connections; a group of one does not use it */
+    /**
+     * @param transportConfig the settings of the peer connections; unused if the member is not networked
+     */
     RaftReplication(RaftConfig config, PeerTransportConfig transportConfig) {
         this(config, transportConfig, RaftPorts.REAL);
     }
 
-    /** On a disk and a network that a simulation makes worse. */
+    /** Creates an instance on a simulated disk and network, for fault injection. */
     RaftReplication(RaftConfig config, RaftPorts ports) {
         this(config, transport(config), ports);
     }
@@ -149,8 +155,8 @@ public final class RaftReplication implements Replication {
     private void prepareDirectories() throws IOException {
         Files.createDirectories(config.directory());
         Files.createDirectories(config.staging());
-        deleteAllBut(StagedCopy.NAME, config.staging()); // which the next copy goes on with
-        Path former = config.directory().resolve("staging"); // of the first release
+        deleteAllBut(StagedCopy.NAME, config.staging()); // the next download resumes from this file
+        Path former = config.directory().resolve("staging"); // the location in release 0.1
         if (Files.isDirectory(former) && !Files.isSameFile(former, config.staging())) {
             deleteAllBut("", former);
             Files.delete(former);
@@ -173,9 +179,9 @@ public final class RaftReplication implements Replication {
     }
 
     /**
-     * A database that does not go with this log: one that lacks entries the log has dropped; or a log that lacks
-     * entries it once had, and with it maybe votes. Who votes with others may have applied a little more than its own
-     * log holds, see {@link LostTail}; who is its own majority never has.
+     * Checks that the database and the log belong together. Fails if the database lacks entries that the log has
+     * compacted, or if the log has lost entries and possibly votes. A member with other voters may have applied
+     * slightly more than its own log holds (see {@link LostTail}); a sole voter never has.
      */
     private void requireMatchingLog(Replica replica, long lastIndex, long recordIndex, long term, boolean alone)
             throws CorruptLogException {
@@ -195,7 +201,7 @@ public final class RaftReplication implements Replication {
         }
     }
 
-    /** Whether this member is its group's only voter, by the newest configuration it has. */
+    /** Returns whether this member is the only voter in its newest configuration. */
     private boolean votesAlone(@Nullable ConfigurationEntry logged, @Nullable SnapshotMeta record) {
         Configuration newest = logged != null
                 ? logged.getConf()
@@ -348,7 +354,7 @@ public final class RaftReplication implements Replication {
                 : running.fetchDatabase(leastIndex, installation);
     }
 
-    /** Until the next one runs, the old one answers what it can. */
+    /** Stops the Raft node, runs {@code meanwhile}, and starts a new node. Until then, calls go to the stopped node. */
     @Override
     public synchronized void restart(Runnable meanwhile) throws IOException {
         RaftMember running = member;
@@ -379,7 +385,7 @@ public final class RaftReplication implements Replication {
         }
     }
 
-    /** For what is proposed again until it shows in the committed stream. */
+    /** A listener that ignores the outcome, for proposals that are repeated until they are seen to be committed. */
     private static final ProposalListener UNHEARD = new ProposalListener() {
         @Override
         public void sent(long term) {}
@@ -391,12 +397,12 @@ public final class RaftReplication implements Replication {
         public void unknown(ReplicationException reason) {}
     };
 
-    /** For tests that look behind the port. */
+    /** Returns the running member, for white-box tests. */
     @Nullable RaftMember member() {
         return member;
     }
 
-    /** For tests that cut connections. */
+    /** Returns the transport, for tests that break connections. */
     @Nullable PeerTransport transport() {
         RaftMember running = member;
         return running == null ? null : running.transport();

@@ -19,15 +19,16 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Read indexes (Raft dissertation, section 6.4) by the engine's safe rounds of heartbeats, one round in flight, shared
- * by all reads that waited when it began. Thread-safe.
+ * Implements ReadIndex (Raft dissertation, section 6.4) with SOFAJRaft's heartbeat rounds. One round is in flight at a
+ * time, shared by all reads that were waiting when it began. Thread-safe.
  *
- * <p>Guards around the engine's round: none before the leader's first entry of its term is applied here, which also
- * covers the group of one, where the engine asks nobody and checks no term; and while a change of members is under way,
- * where the engine asks the new configuration only, an empty entry through the log instead, which needs both
+ * <p>Two safeguards are added. No round starts before the leader has applied its first entry of the term; this also
+ * covers a single-node cluster, where SOFAJRaft contacts no peer and does not check the term. During a membership
+ * change, SOFAJRaft would contact only the new configuration, so an empty entry is committed instead, which needs both
  * majorities.
  *
- * <p>A follower asks the leader it knows, in the term it knows, and shares rounds in the same way.
+ * <p>A follower requests the read index from the leader it knows, in the term it knows, and shares its requests among
+ * reads in the same way.
  */
 final class ReadBarriers {
     private static final int RETRY_MILLIS = 5;
@@ -60,7 +61,10 @@ final class ReadBarriers {
         return leadership.view().leading() ? leaderRounds.join() : followerRounds.join();
     }
 
-    /** Answers another member's question {@code term (8)}. Runs on the event loop and does not block. */
+    /**
+     * Handles another member's ReadIndex request, which consists of an 8-byte term. Runs on the event loop and does not
+     * block.
+     */
     void answer(byte[] question, PeerReply reply) {
         if (question.length != Long.BYTES) {
             reply.fail("a barrier question of " + question.length + " bytes");
@@ -77,7 +81,7 @@ final class ReadBarriers {
         });
     }
 
-    /** Another leader, or none: a round that asked the old one may wait for nothing. */
+    /** Fails the rounds in flight after a leader change, because the old leader may never respond. */
     void leadershipChanged() {
         ReplicationException reason = new ReplicationException(Kind.LEADER_CHANGED, "the leader changed");
         followerRounds.failCurrent(reason);
@@ -87,7 +91,7 @@ final class ReadBarriers {
     private CompletableFuture<Long> followerRound() {
         Leadership.View view = leadership.view();
         if (view.leading()) {
-            return leaderRounds.join(); // elected since the reads came: they wait for its next round
+            return leaderRounds.join(); // elected since the reads arrived, so they join its next leader round
         }
         if (view.leaderId() == 0 || transport == null) {
             return failed(Kind.NO_LEADER, "no leader is known");
@@ -112,7 +116,7 @@ final class ReadBarriers {
     private CompletableFuture<Long> leaderRound() {
         LeaderRound round = new LeaderRound();
         round.run();
-        if (!round.result.isDone()) { // a group of one answers at once
+        if (!round.result.isDone()) { // a single-node cluster completes immediately
             round.setDeadline();
         }
         return round.result;
@@ -123,8 +127,8 @@ final class ReadBarriers {
     }
 
     /**
-     * One round at the leader. The engine fails a round when followers are behind or just connecting; it is begun anew,
-     * as long as this member leads in the same term, until the time is over.
+     * One ReadIndex round on the leader. SOFAJRaft fails a round if followers are lagging or still connecting. The
+     * round is then retried until the timeout, as long as this member is the leader of the same term.
      */
     private final class LeaderRound implements Runnable {
         final CompletableFuture<Long> result = new CompletableFuture<>();
@@ -186,7 +190,7 @@ final class ReadBarriers {
                 if (status.getRaftError() == RaftError.ENODESHUTDOWN) {
                     fail(Kind.STOPPED, "stopping");
                 } else {
-                    again(); // not applied as far as we know: ask anew
+                    again(); // the entry is not known to be applied, so retry
                 }
             }
         }

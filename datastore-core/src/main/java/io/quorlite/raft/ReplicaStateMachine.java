@@ -31,11 +31,12 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Drives a {@link Replica} for the engine. The engine calls it from one thread, the apply thread, and logs what a
- * callback other than {@code onApply} throws and goes on; so each callback here catches everything and stops the node.
+ * Adapts a {@link Replica} to SOFAJRaft's state machine interface. SOFAJRaft calls it on the apply thread, and only
+ * logs exceptions from callbacks other than {@code onApply}. Every callback therefore catches all errors and stops the
+ * node.
  *
- * <p>Entries at or below {@link Replica#completeIndex()}, which come again after a restart, are skipped here; the term
- * of the one at {@link Replica#appliedIndex()} is compared, which would show a database that is not this log's.
+ * <p>Entries at or below {@link Replica#completeIndex()} are replayed after a restart, and are skipped. The term of the
+ * entry at {@link Replica#appliedIndex()} is compared, to detect a database that does not belong to this log.
  */
 final class ReplicaStateMachine implements StateMachine {
     private static final int BATCH_ENTRIES_MAX = 1_000;
@@ -103,7 +104,7 @@ final class ReplicaStateMachine implements StateMachine {
             tellOthers(last);
             flush();
             applied(last);
-        } catch (Throwable t) { // whatever it was, the state is not what the log says: never go on
+        } catch (Throwable t) { // the state no longer matches the log, so never continue
             failures.fatal(t);
             throw new IllegalStateException("applying failed", t);
         }
@@ -113,9 +114,10 @@ final class ReplicaStateMachine implements StateMachine {
         long index = entries.getIndex();
         byte[] data = bytes(entries.getData());
         if (MemberRegistry.isEntry(data)) {
-            // Also behind a database that was copied from another member, whose registry may have known more than ours.
+            // Apply registry entries even if the database has passed them: it may be a snapshot from a member whose
+            // registry was ahead of ours.
             membership.applyEntry(data);
-            data = new byte[0]; // to the replica like a leader's first entry: an index and a term, no content
+            data = new byte[0]; // the replica sees an empty entry, like a leader's first entry
         }
         if (index == replica.appliedIndex() && entries.getTerm() != replica.appliedTerm()) {
             throw new CorruptLogException("the database has applied entry " + index + " of term "
@@ -144,7 +146,10 @@ final class ReplicaStateMachine implements StateMachine {
         closures.clear();
     }
 
-    /** Before it is applied here: whoever asked another member waits for that one to apply it, too. */
+    /**
+     * Sends the commit index to the followers before applying locally, because a client of a follower waits for that
+     * follower to apply the entry.
+     */
     private void tellOthers(long index) {
         if (leadership.view().leading() && !moreFollows(index)) {
             notifier.committed(index, membership.current());
@@ -161,7 +166,7 @@ final class ReplicaStateMachine implements StateMachine {
         try {
             return node.getLastLogIndex() > index;
         } catch (IllegalStateException e) {
-            return true; // the node is stopping; there is nobody to notify
+            return true; // the node is stopping, so no notification is needed
         }
     }
 
@@ -188,8 +193,8 @@ final class ReplicaStateMachine implements StateMachine {
     }
 
     /**
-     * Proposes the entry whose application says two things: here, that everything of earlier terms is applied;
-     * everywhere, that proposals of earlier terms not applied by then never will be.
+     * Proposes the leader's empty first entry of the term. Once it is applied, the leader knows that all entries of
+     * earlier terms are applied, and every member knows that unapplied proposals of earlier terms will never commit.
      */
     private void proposeFirst(long term) {
         Leadership.View view = leadership.view();
@@ -230,14 +235,17 @@ final class ReplicaStateMachine implements StateMachine {
 
     @Override
     public void onConfigurationCommitted(
-            Configuration configuration) {} // without learners, joint stages only: see Membership
+            Configuration configuration) {} // omits learners and is called only for joint stages; see Membership
 
     @Override
     public void onSnapshotSave(SnapshotWriter writer, Closure done) {
         guarded(() -> snapshots.save(writer.getCurrentMeta().getLastIncludedIndex(), done));
     }
 
-    /** At start with the own record; later with the record of a leader, whose database is installed. */
+    /**
+     * Loads a snapshot record: this member's own at startup, and later a leader's, in which case the downloaded
+     * database is installed.
+     */
     @Override
     public boolean onSnapshotLoad(SnapshotReader reader) {
         try {
@@ -250,7 +258,8 @@ final class ReplicaStateMachine implements StateMachine {
             requireDurable(meta);
             replica.logBegins(meta.getLastIncludedIndex());
             if (meta.getLastIncludedIndex() > store.lastIndex()) {
-                // Only now: a record ahead of the database would say that the log before it is not needed.
+                // Save the record only now. A record ahead of the database would allow dropping entries that are still
+                // needed.
                 store.save(meta);
             }
             log.snapshotLoaded(
@@ -300,7 +309,7 @@ final class ReplicaStateMachine implements StateMachine {
     @Override
     public void onShutdown() {}
 
-    /** Something to do on the apply thread that may throw. */
+    /** A task for the apply thread that may throw. */
     private interface Action {
         void run() throws Exception;
     }
@@ -349,7 +358,7 @@ final class ReplicaStateMachine implements StateMachine {
             if (status.getRaftError() == RaftError.ENODESHUTDOWN) {
                 return;
             }
-            // Refused while overloaded, or just after a transfer that failed: needed all the same.
+            // The entry was rejected because of overload or a failed leadership transfer. It is still needed, so retry.
             timer.schedule(() -> proposeFirst(term), FIRST_ENTRY_RETRY_MILLIS, TimeUnit.MILLISECONDS);
         }
     }

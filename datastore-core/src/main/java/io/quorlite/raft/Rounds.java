@@ -5,14 +5,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs rounds of one question, one at a time, for all who wait. Whoever asks while a round is under way gets the answer
- * of the <em>next</em>: the answer of a round already begun may be older than the question. Thread-safe; the lock is
- * never held while a round starts or an answer is given.
+ * Coalesces concurrent requests into rounds, with one round in flight at a time. A caller that arrives during a round
+ * gets the result of the <em>next</em> round, because the current result may predate its request. Thread-safe; the lock
+ * is never held while a round starts or completes.
  */
 final class Rounds<T> {
     private final Supplier<CompletableFuture<T>> round;
-    private @Nullable CompletableFuture<T> underWay; // what the round answers
-    private @Nullable CompletableFuture<T> next; // all who came after it began
+    private @Nullable CompletableFuture<T> underWay; // the result of the round in flight
+    private @Nullable CompletableFuture<T> next; // shared by callers that arrived after that round began
     private boolean running;
 
     Rounds(Supplier<CompletableFuture<T>> round) {
@@ -36,7 +36,7 @@ final class Rounds<T> {
         return joined;
     }
 
-    /** Gives the round under way up: those who wait for it hear {@code reason}, and the next begins. */
+    /** Fails the round in flight with {@code reason}, which starts the next round. */
     void failCurrent(Throwable reason) {
         CompletableFuture<T> failed;
         synchronized (this) {
@@ -47,7 +47,9 @@ final class Rounds<T> {
         }
     }
 
-    /** Runs rounds until one is left under way or nobody waits; a loop, because a round may answer at once. */
+    /**
+     * Starts rounds until one stays in flight or no caller is waiting. Loops, because a round may complete immediately.
+     */
     private void runNext() {
         while (true) {
             CompletableFuture<T> asked;

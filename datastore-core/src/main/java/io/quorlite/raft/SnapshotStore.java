@@ -16,17 +16,17 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the engine sees of snapshots. A snapshot is a {@link SnapshotRecord}; its data is the database, a copy of which
- * another member fetches by a URI {@code quorlite:<member>:<SnapshotMeta in hex>:<list of members in hex>}.
- * Thread-safe.
+ * SOFAJRaft's snapshot storage. It stores only a {@link SnapshotRecord}; the data is the database, which another member
+ * downloads using a URI {@code quorlite:<member>:<SnapshotMeta in hex>:<list of members in hex>}. Thread-safe.
  *
- * <p>The members go along because a newcomer may not know yet where to reach the one that offers the copy.
+ * <p>The URI includes the members because a joining member may not know the sender's address yet.
  */
 final class SnapshotStore implements SnapshotStorage {
-    /** Knows which copies of other members' databases are here. */
+    /** Provides the snapshots that have been downloaded from other members. */
     interface Copies {
         /**
-         * The one to install for a record of {@code index}, or null where the database here has come so far already.
+         * Returns the downloaded snapshot to install for a record at {@code index}, or null if the local database has
+         * already applied that index.
          */
         @Nullable Received received(long index);
     }
@@ -53,13 +53,13 @@ final class SnapshotStore implements SnapshotStorage {
         this.failures = failures;
     }
 
-    /** The record's index, 0 for none. */
+    /** Returns the index of the snapshot record, or 0 if there is none. */
     long lastIndex() {
         SnapshotMeta meta = latest;
         return meta == null ? 0 : meta.getLastIncludedIndex();
     }
 
-    /** Writes the record. The database must be durable up to its index before. */
+    /** Writes the record. The database must already be durable up to the record's index. */
     void save(SnapshotMeta meta) throws IOException {
         SnapshotRecord.write(file, meta);
         latest = meta;
@@ -79,7 +79,8 @@ final class SnapshotStore implements SnapshotStorage {
     }
 
     @Override
-    public void setSnapshotThrottle(@Nullable SnapshotThrottle throttle) {} // what the engine copies is a record
+    // SOFAJRaft copies only the record, so there is nothing to throttle
+    public void setSnapshotThrottle(@Nullable SnapshotThrottle throttle) {}
 
     @Override
     public SnapshotWriter create() {
@@ -114,7 +115,7 @@ final class SnapshotStore implements SnapshotStorage {
             SnapshotMeta meta = SnapshotMeta.parseFrom(offered.record());
             Received copy = copies.received(meta.getLastIncludedIndex());
             if (copy != null && copy.members().length > 0) {
-                registry.learn(copy.members()); // what was said up to the copy's index, and will not come again
+                registry.learn(copy.members()); // registry entries up to the snapshot's index will not be replayed
             }
             registry.learn(offered.members());
             return new FinishedCopier(new RecordReader(meta, copy == null ? null : copy.file()));
@@ -124,7 +125,9 @@ final class SnapshotStore implements SnapshotStorage {
         }
     }
 
-    /** The engine is told to install only what is here. */
+    /**
+     * A copier with nothing to do, because SOFAJRaft receives an install request only after the download has finished.
+     */
     private static final class FinishedCopier extends SnapshotCopier {
         private final SnapshotReader reader;
 
@@ -150,7 +153,7 @@ final class SnapshotStore implements SnapshotStorage {
         }
     }
 
-    /** Reads a record, and names the staged copy of the database where it came from another member. */
+    /** Provides a snapshot record and, if it came from another member, the downloaded database file. */
     final class RecordReader extends SnapshotReader {
         private final SnapshotMeta meta;
         private final @Nullable Path copy;
@@ -160,7 +163,7 @@ final class SnapshotStore implements SnapshotStorage {
             this.copy = copy;
         }
 
-        /** The received database to install, or null where the own one holds the snapshot already. */
+        /** Returns the downloaded database to install, or null if the local database already covers the snapshot. */
         @Nullable Path received() {
             return copy;
         }
@@ -202,7 +205,7 @@ final class SnapshotStore implements SnapshotStorage {
         public void close() {}
     }
 
-    /** Writes the record when the engine says so, which is after the database was made durable. */
+    /** Writes the snapshot record when SOFAJRaft requests it, which is after the database has been made durable. */
     private final class RecordWriter extends SnapshotWriter {
         @Override
         public boolean init(@Nullable Void options) {

@@ -5,14 +5,14 @@ import io.quorlite.sofajraft.entity.RaftOutter.SnapshotMeta;
 import java.util.HexFormat;
 
 /**
- * What a leader's request to install a snapshot says of it: whose database it is, the record, and an encoded
+ * The URI in a leader's InstallSnapshot request: the sender's ID, the snapshot record, and an encoded
  * {@link MemberRegistry}.
  *
  * <pre>
- * quorlite:SOURCE:RECORD:MEMBERS     the last two in hexadecimal digits
+ * quorlite:SOURCE:RECORD:MEMBERS    RECORD and MEMBERS in hexadecimal
  * </pre>
  */
-@SuppressWarnings("ArrayRecordComponent") // compared nowhere
+@SuppressWarnings("ArrayRecordComponent") // never compared
 record SnapshotUri(long source, byte[] record, byte[] members) {
     private static final String SCHEME = "quorlite:";
 
@@ -20,7 +20,9 @@ record SnapshotUri(long source, byte[] record, byte[] members) {
         return new SnapshotUri(source, record.toByteArray(), members);
     }
 
-    /** @throws IllegalArgumentException if it is not one */
+    /**
+     * @throws IllegalArgumentException if {@code uri} is malformed
+     */
     static SnapshotUri parse(String uri) {
         String[] parts = uri.split(":", -1);
         if (!uri.startsWith(SCHEME) || parts.length < 4) {

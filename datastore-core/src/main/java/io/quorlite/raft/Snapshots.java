@@ -15,13 +15,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * Decides when a snapshot record is taken and makes the database durable for it, on {@code worker}, never on the apply
+ * Decides when to write a snapshot record, and makes the database durable for it on {@code worker}, never on the apply
  * thread.
  *
- * <p>The engine cuts the log at the record <em>before</em> the one it takes, so the log keeps at least the entries
- * between two records; records are therefore never closer than the tail that followers may need. They are closer where
- * that tail is longer than {@link #INTERVAL_SEGMENTS} segments of the log. A {@link LogHold} has them wait for members
- * that need what would be cut.
+ * <p>SOFAJRaft compacts the log up to the <em>previous</em> record, so the log always keeps the entries between two
+ * records. Records are therefore at least as far apart as the log tail that followers may need, unless that tail
+ * exceeds {@link #INTERVAL_SEGMENTS} log segments. A {@link LogHold} delays a record while a member needs the entries
+ * that it would drop.
  */
 final class Snapshots {
     private static final int INTERVAL_SEGMENTS = 4;
@@ -41,7 +41,7 @@ final class Snapshots {
     private final long intervalBytes;
     private final LogHold hold;
     private volatile boolean held; // written by the apply thread
-    private long newestRecord; // as the apply thread last saw it, which owns this and the next
+    private long newestRecord; // as last seen by the apply thread, which owns this field and the next
     private long bytesSince;
     private final AtomicBoolean saving = new AtomicBoolean();
     private volatile long lastTryNanos = System.nanoTime() - RETRY_NANOS;
@@ -68,9 +68,9 @@ final class Snapshots {
     }
 
     /**
-     * On the apply thread after each batch.
+     * Starts a snapshot record if one is due. Called on the apply thread after each batch.
      *
-     * @param bytes of what was applied since the last call
+     * @param bytes the size of the entries applied since the last call
      */
     void applied(long index, long bytes) {
         if (newestRecord != store.lastIndex()) {
@@ -80,8 +80,8 @@ final class Snapshots {
         bytesSince += bytes;
         long entriesSince = index - newestRecord;
         boolean longEnough = entriesSince >= intervalEntries;
-        // For one that is away 10,000 entries are not waited with; 256 MiB are, a few seconds at full load, in which it
-        // may restart.
+        // A disconnected member does not delay a record that is due by entry count (10,000). It does delay one that is
+        // due only by size (256 MiB), which at full load comes within seconds, sooner than a restart.
         if (!longEnough && bytesSince < intervalBytes) {
             held = false;
         } else if (System.nanoTime() - lastTryNanos >= RETRY_NANOS) {
@@ -93,12 +93,12 @@ final class Snapshots {
         }
     }
 
-    /** Whether the log is kept from being cut at the moment, as a member needs it. */
+    /** Returns whether log compaction is currently delayed because a member needs the entries. */
     boolean isHeld() {
-        return held && hold.isNeeded(store.lastIndex()); // nobody looked since, if nothing was applied
+        return held && hold.isNeeded(store.lastIndex()); // held is stale if no entries were applied since
     }
 
-    /** The engine wants a snapshot at {@code index}, which is applied. On the apply thread. */
+    /** Handles SOFAJRaft's request for a snapshot at the applied index {@code index}. Called on the apply thread. */
     void save(long index, Closure done) {
         worker.execute(() -> {
             try {
@@ -111,13 +111,14 @@ final class Snapshots {
     }
 
     private Status makeDurable(long index) throws IOException {
-        replica.awaitDone(index); // what is applied by then would be another index, and never reached under load
+        replica.awaitDone(index); // wait for this index only: the applied index keeps moving under load
         long durable = replica.persist();
         log.durablyApplied(durable);
         if (durable < index) {
             return new Status(RaftError.EAGAIN, "the database is durable up to %d, not %d", durable, index);
         }
-        // A leader may have applied what its own log is still writing. A record past the end of the log would not open.
+        // A leader may have applied entries that its own log is still writing. A record past the end of the log would
+        // prevent a restart.
         for (long waited = 0; log.durableLastIndex() < index; waited += POLL_MILLIS) {
             if (waited > LOG_SYNC_MILLIS_MAX || failures.failed()) {
                 return new Status(RaftError.EAGAIN, "the log has not reached %d", index);
@@ -127,7 +128,7 @@ final class Snapshots {
         return Status.OK();
     }
 
-    /** See {@link io.quorlite.replication.Replication#compactLog}. */
+    /** Compacts the log now; see {@link io.quorlite.replication.Replication#compactLog}. */
     CompletableFuture<Void> compact() {
         CompletableFuture<Void> done = new CompletableFuture<>();
         worker.execute(() -> {
@@ -147,7 +148,7 @@ final class Snapshots {
             if (tailEntries == 0 && applied == before && applied > 0) {
                 cutToRecord(done);
             } else {
-                done.complete(null); // what the log holds is the tail
+                done.complete(null); // the log holds only the tail that must be retained
             }
             return;
         }
@@ -162,7 +163,10 @@ final class Snapshots {
         });
     }
 
-    /** A snapshot asked for where there is nothing new makes the engine drop the log up to the last record. */
+    /**
+     * Compacts the log up to the newest record. SOFAJRaft does that if a snapshot is requested when there are no new
+     * entries.
+     */
     private void cutToRecord(CompletableFuture<Void> done) {
         long record = store.lastIndex();
         snapshot(
@@ -170,7 +174,7 @@ final class Snapshots {
                 status -> worker.execute(() -> awaitCut(record + 1, done)));
     }
 
-    /** Takes a snapshot record; where one is just taken, the next, until {@code endNanos}. */
+    /** Requests a snapshot record. If another one is in progress, retries until {@code endNanos}. */
     private void snapshot(long endNanos, Consumer<Status> then) {
         node.snapshot(status -> {
             if (status.getRaftError() == RaftError.EBUSY && System.nanoTime() - endNanos < 0) {

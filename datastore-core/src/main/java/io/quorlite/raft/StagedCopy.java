@@ -11,23 +11,23 @@ import java.nio.file.StandardOpenOption;
 import java.util.BitSet;
 
 /**
- * The one file into which databases of other members are received, and what an earlier attempt has left in it: that is
- * gone on with where the same copy is fetched, and compared block by block where it is another one, also after a
- * restart. One thread at a time. Extended by tests alone.
+ * The staging file into which snapshots are downloaded. Content left by an earlier attempt is reused: a download of the
+ * same snapshot resumes, and for another snapshot or after a restart the blocks are compared by hash. Not thread-safe.
+ * Only tests extend this class.
  */
 class StagedCopy {
     static final String NAME = "received";
-    /** Beside it while it is not whole: how long it will be, in digits. */
+    /** The file that holds the snapshot's expected size, in decimal, while the download is incomplete. */
     static final String LENGTH = "received.length";
 
-    /** One part of so many of a copy's length stays free. */
+    /** After a download, 1/{@code FREE_SHARE} of the snapshot's size must remain free. */
     private static final int FREE_SHARE = 16;
 
     private final Path staging;
     private final Path file;
     private long source;
     private long copyId;
-    private long fetched; // bytes from the beginning on that are of this copy
+    private long fetched; // the length of the prefix that matches the current snapshot
 
     StagedCopy(Path staging) {
         this.staging = staging;
@@ -38,7 +38,7 @@ class StagedCopy {
         return file;
     }
 
-    /** Begins or goes on with a copy; returns how many of its bytes are here for certain. */
+    /** Starts or resumes the download of a snapshot. Returns the number of bytes already downloaded. */
     long begin(long source, long copyId) {
         if (this.source != source || this.copyId != copyId) {
             this.source = source;
@@ -48,12 +48,12 @@ class StagedCopy {
         return fetched;
     }
 
-    /** Everything before {@code offset} is of the copy that was begun. */
+    /** Records that the file matches the current snapshot up to {@code offset}. */
     void fetchedTo(long offset) {
         fetched = offset;
     }
 
-    /** The file is not what it was taken for: its next copy is compared from the beginning. */
+    /** Discards the download progress, so that the next download compares the file from the beginning. */
     void distrust() {
         source = 0;
     }
@@ -64,14 +64,16 @@ class StagedCopy {
         Files.deleteIfExists(staging.resolve(LENGTH));
     }
 
-    /** Says how long the copy will be to those who watch it come, see {@link CopyProgress}. */
+    /** Publishes the snapshot's size for {@link CopyProgress}. */
     void announce(long length) throws IOException {
         Files.writeString(staging.resolve(LENGTH), Long.toString(length));
     }
 
     /**
-     * @throws IOException if a copy of {@code length} bytes would fill the disk, which other parts of the member need,
-     * too
+     * Checks the free disk space.
+     *
+     * @throws IOException if a snapshot of {@code length} bytes would fill the disk, which the rest of the member also
+     *     needs
      */
     void requireRoom(long length) throws IOException {
         long here = Files.exists(file) ? Files.size(file) : 0;
@@ -83,8 +85,8 @@ class StagedCopy {
     }
 
     /**
-     * What this process may still take where {@code directory} is; without end where the file system has no size, and
-     * says 0.
+     * Returns the usable space of {@code directory}'s file system in bytes, or {@code Long.MAX_VALUE} if it reports a
+     * size of 0.
      */
     static long freeBytes(Path directory) {
         File place = directory.toFile();
@@ -95,7 +97,7 @@ class StagedCopy {
         return FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
     }
 
-    /** Makes what is in the file durable, which ends after {@code length} bytes. */
+    /** Truncates the file to {@code length} bytes and syncs it. */
     void finish(FileChannel channel, long length) throws IOException {
         channel.truncate(length);
         channel.force(true);
@@ -103,7 +105,7 @@ class StagedCopy {
         DurableFile.syncDirectory(staging);
     }
 
-    /** Which of the blocks from {@code offset} on have these {@link BlockHashes}. */
+    /** Returns the blocks from {@code offset} to {@code end} that match the given {@link BlockHashes}. */
     static BitSet same(FileChannel channel, long offset, long end, byte[] hashes) throws IOException {
         BitSet same = new BitSet();
         int blocks = Math.min(hashes.length / BlockHashes.BYTES, BlockHashes.count(end - offset));

@@ -1,23 +1,23 @@
 package io.quorlite.raft;
 
 /**
- * What has become of an id in the group. It only ever moves down this list, so that whoever knows more is right, in
- * whatever order members hear of it. The order is part of the format.
+ * The lifecycle state of a member ID. It only advances in declaration order, so merging by maximum is correct in
+ * whatever order updates arrive. The ordinals are part of the stored format.
  */
 enum Standing {
-    /** Somebody spoke of it: it may be in the group, be about to join, or have failed to. */
+    /** The ID has been announced. The member may be in the cluster, be about to join, or have failed to join. */
     KNOWN,
 
     /**
-     * It has been in the group and is meant to stay. To change its vote it is taken out and put back; one that is found
-     * out of the group is put back.
+     * The member has been in the cluster and is meant to stay. A promotion or demotion takes it out of the
+     * configuration temporarily, and the leader adds it back if that was interrupted.
      */
     JOINED,
 
-    /** Its removal has begun; once it is out of the group it is removed. */
+    /** The member's removal has begun. It becomes {@code REMOVED} once it is out of the configuration. */
     LEAVING,
 
-    /** It was removed. The id never comes back. */
+    /** The member was removed. Its ID is never reused. */
     REMOVED;
 
     Standing max(Standing other) {

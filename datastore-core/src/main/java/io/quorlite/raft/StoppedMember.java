@@ -27,13 +27,15 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** The raft directory of a member that does not run. Whoever uses this keeps all others away from the directory. */
+/** Offline access to the Raft directory of a stopped member. The caller must have exclusive access to the directory. */
 public final class StoppedMember {
     private final Path directory;
     private final Member self;
     private final List<Member> initialMembers;
 
-    /** @param self this member, as its log and its registry know it */
+    /**
+     * @param self this member, with the ID used in its log and registry
+     */
     public StoppedMember(Path directory, Member self, List<Member> initialMembers) {
         this.directory = directory;
         this.self = self;
@@ -41,11 +43,11 @@ public final class StoppedMember {
     }
 
     /**
-     * How far a log reaches.
+     * The state of a stopped member's log.
      *
-     * @param term the newest term this member has heard of
-     * @param lastTerm the term of its last entry
-     * @param committedIndex the last index that was certainly committed; more may have been
+     * @param term the newest term that the member has seen
+     * @param lastTerm the term of the last entry
+     * @param committedIndex the highest index known to be committed; later entries may be committed too
      * @param members the newest configuration in the log, committed or not
      */
     public record Position(long term, long lastTerm, long lastIndex, long committedIndex, List<Member> members) {
@@ -54,26 +56,29 @@ public final class StoppedMember {
         }
     }
 
-    /** The index of the last entry that a member's database has, by the record in {@code file}; 0 where there is none. */
+    /** Returns the index of the snapshot record in {@code file}, or 0 if the file does not exist. */
     public static long recordIndex(Path file) throws IOException {
         SnapshotMeta found = SnapshotRecord.read(file);
         return found == null ? 0 : found.getLastIncludedIndex();
     }
 
-    /** Where the log begins. Changes nothing. */
+    /** Returns the first index of the log. Read-only. */
     public long firstIndex() throws IOException {
         try (Opened opened = look()) {
             return opened.log.getFirstLogIndex();
         }
     }
 
-    /** Is told of entries. */
+    /** Receives log entries. */
     @FunctionalInterface
     public interface EntryReader {
         void read(long index, long term, byte[] data) throws IOException;
     }
 
-    /** Reads what the log has behind {@code index}, without entries of the log's own. Changes nothing. */
+    /**
+     * Reads the application's entries after {@code index}, skipping empty, configuration and registry entries.
+     * Read-only.
+     */
     public void read(long index, EntryReader reader) throws IOException {
         try (Opened opened = look()) {
             long last = opened.log.getLastLogIndex();
@@ -102,12 +107,12 @@ public final class StoppedMember {
                         disk, directory.resolve("log"), LogOptions.DEFAULT, Runnable::run, () -> 1, failed -> {}));
     }
 
-    /** Whether it has ever had one. */
+    /** Returns whether the log directory exists. */
     public boolean hasLog() {
         return Files.isDirectory(directory.resolve("log"));
     }
 
-    /** Looks, and changes nothing. */
+    /** Returns the state of the log. Read-only. */
     public Position position() throws IOException {
         try (Opened opened = look()) {
             return new Position(
@@ -120,12 +125,12 @@ public final class StoppedMember {
     }
 
     /**
-     * Makes this member the only one of its group: appends, in a new term, a configuration of it alone, and that all
-     * others are removed. Whatever is in the log stays, and is committed when this member starts. Done again after a
-     * crash in the middle it has the same effect.
+     * Makes this member the only member of its cluster. In a new term, appends a configuration with only this member,
+     * and an entry that marks all others as removed. Existing entries are kept, and are committed when the member
+     * starts. Can be repeated after a crash.
      *
-     * @param appliedIndex what the database has applied durably; where that is more than the log holds, as a leader's
-     *     may be, the log begins anew behind it
+     * @param appliedIndex the database's durable applied index; if the log ends before it, as a leader's log may, the
+     *     log is reset to start after that index
      */
     public void becomeSurvivor(long appliedIndex, long appliedTerm) throws IOException {
         AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
@@ -177,7 +182,7 @@ public final class StoppedMember {
         return MemberRegistry.open(directory.resolve("members"), new AddressBook(), self, initialMembers);
     }
 
-    /** The stores, open. */
+    /** The opened log, vote store and snapshot record. */
     private final class Opened implements AutoCloseable {
         final SegmentedLogStorage log;
         final VoteStore votes;
@@ -198,7 +203,7 @@ public final class StoppedMember {
             return record == null ? 0 : record.getLastIncludedIndex();
         }
 
-        @SuppressWarnings("deprecation") // the engine's name for it; ours is cheap
+        @SuppressWarnings("deprecation") // SOFAJRaft deprecates getTerm, but ours is cheap
         long lastTerm() {
             long last = log.getLastLogIndex();
             long term = log.getTerm(last);

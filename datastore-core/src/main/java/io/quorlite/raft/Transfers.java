@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** Hands leadership over; done when another member is known to lead. Thread-safe. */
+/** Transfers leadership. A transfer completes when another member is known to be the leader. Thread-safe. */
 final class Transfers {
     private final Node node;
     private final Leadership leadership;
@@ -38,12 +38,17 @@ final class Transfers {
         this.progress = progress;
         this.selfId = selfId;
         this.timer = timer;
-        this.timeout = electionTimeout.multipliedBy(2); // the engine gives up after one
+        this.timeout = electionTimeout.multipliedBy(2); // SOFAJRaft gives up after one election timeout
     }
 
-    /** @param memberId 0 for the voter that answers and has come furthest; one that does not answer is refused */
+    /**
+     * Starts a transfer. Fails if the target is not responding.
+     *
+     * @param memberId the target; 0 selects the most up-to-date voter that is responding
+     */
     CompletableFuture<Void> transfer(long memberId) {
-        // SOFAJRaft leads before the apply thread reports it. That late report would look like a transfer that failed.
+        // SOFAJRaft becomes the leader before the apply thread reports it. That late report would look like a failed
+        // transfer.
         if (!node.isLeader() || !leadership.view().leading()) {
             return failed("only the leader can hand over");
         }

@@ -1,6 +1,4 @@
-/**
- * The Raft engine behind the replication port. The only packages that know SOFAJRaft.
- */
+/** Implements the replication interface with SOFAJRaft. Only this package and its subpackages depend on SOFAJRaft. */
 @NullMarked
 package io.quorlite.raft;
 

@@ -8,11 +8,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread on which the engine takes up what members answer to a leader: an event loop of the transport, so that most
- * answers are taken up where they were read, without a hand-over. Thread-safe.
+ * The executor on which SOFAJRaft handles followers' responses. It is an event loop of the transport, so most responses
+ * are handled on the thread that read them. Thread-safe.
  *
- * <p>Safety: exactly one thread. A read index round shares one closure among the heartbeats to all followers and keeps
- * the response in a field of it; with two threads the success of one follower could be counted for another.
+ * <p>Safety requires exactly one thread. A ReadIndex round shares one closure among the heartbeats to all followers and
+ * stores the response in a field of it. With two threads, one follower's success could be counted for another.
  */
 final class AnswerLoop implements SingleThreadExecutor {
     private static final Logger LOG = LoggerFactory.getLogger(AnswerLoop.class);
@@ -27,7 +27,7 @@ final class AnswerLoop implements SingleThreadExecutor {
         return loop.inEventLoop();
     }
 
-    /** Runs {@code task} later, also if called on the loop: the engine calls this with its locks held. */
+    /** Queues {@code task} even if called on the loop, because SOFAJRaft calls this method with its locks held. */
     @Override
     public void execute(Runnable task) {
         try {
@@ -37,7 +37,7 @@ final class AnswerLoop implements SingleThreadExecutor {
         }
     }
 
-    /** Leaves the loop alone: it is the transport's. */
+    /** Does nothing, because the transport owns the loop. */
     @Override
     public boolean shutdownGracefully() {
         return true;

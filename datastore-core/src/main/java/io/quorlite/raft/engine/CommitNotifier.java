@@ -13,17 +13,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets followers and learners know of a commit at once when no entry follows that would carry it. The engine tells them
- * with the next entries or the next heartbeat only, up to a fifth of the election timeout late; this asks it for a
- * heartbeat now, one in flight per member.
+ * Sends a new commit index to followers and learners immediately if no further entry would carry it. SOFAJRaft would
+ * wait for the next heartbeat, up to a fifth of the election timeout. This class triggers a heartbeat at once, with at
+ * most one in flight per member.
  *
- * <p>A heartbeat carries the commit index only as far as the member has acknowledged the log, so it waits for an answer
- * of the member's where acknowledgements are still on their way. Thread-safe.
+ * <p>A heartbeat carries the commit index only up to the member's acknowledged index, so the heartbeat waits for
+ * outstanding acknowledgements. Thread-safe.
  */
 public final class CommitNotifier implements ReplicationListener {
     private final long selfId;
     private volatile @Nullable ReplicatorGroup replicators;
-    /** The configuration {@link #peers} was made from; apply thread only. */
+    /** The configuration from which {@link #peers} was built. Apply thread only. */
     private @Nullable Configuration notified;
 
     private volatile List<Peer> peers = List.of();
@@ -37,7 +37,10 @@ public final class CommitNotifier implements ReplicationListener {
         replicators = group;
     }
 
-    /** The log is committed up to {@code index} and nothing follows. On the leader's apply thread. */
+    /**
+     * Notifies the other members that the log is committed up to {@code index}, its last entry. Called on the leader's
+     * apply thread.
+     */
     public void committed(long index, Configuration members) {
         ReplicatorGroup group = replicators;
         if (group == null) {
@@ -76,9 +79,9 @@ public final class CommitNotifier implements ReplicationListener {
     private static final class Peer {
         private enum State {
             IDLE,
-            /** For an answer that brings the acknowledgement. */
+            /** Waiting for the member to acknowledge the committed entries. */
             WAITING,
-            /** A heartbeat is under way. */
+            /** A heartbeat is in flight. */
             TELLING
         }
 
@@ -118,13 +121,13 @@ public final class CommitNotifier implements ReplicationListener {
             long sent;
             synchronized (this) {
                 if (state == State.TELLING) {
-                    return; // by another thread
+                    return; // another thread is sending the heartbeat
                 }
                 if (replicator == null) {
                     state = State.IDLE;
                     return;
                 }
-                // Read under the lock: an answer that is taken up after this finds that it is waited for.
+                // Read under the lock, so that a response handled after this point sees the state WAITING.
                 if (Replicator.getNextIndexUnsafe(replicator) - 1 < wanted) {
                     state = State.WAITING;
                     return;

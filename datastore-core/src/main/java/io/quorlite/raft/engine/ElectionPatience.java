@@ -4,32 +4,31 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How long this member waits for a leader and for votes, where that is not as long as usual: longer where elections are
- * slow, and not at all where the leader is known to be gone.
+ * Adapts the election and vote timeouts: longer if elections are slow, and zero if the leader is known to be dead.
  *
- * <p>Candidates and voters write to their disks before they answer, so where a sync takes about as long as an election
- * timeout no vote is counted in time: a cluster that works with its leader would find no other one for ever. So each
- * timeout without a leader doubles the next one and the time that votes may take, up to {@value #FACTOR_MAX} times; who
- * knows a leader begins anew.
+ * <p>Candidates and voters sync to disk before they respond. If a sync takes about as long as an election timeout, no
+ * vote arrives in time, and a cluster that works with its current leader could never elect another. Each timeout
+ * without a leader therefore doubles the election and vote timeouts, up to a factor of {@value #FACTOR_MAX}. The factor
+ * is reset once a leader is known.
  *
- * <p>Only timeouts while enough members are there to elect one count: nobody to ask is no reason to ask more slowly.
+ * <p>A timeout counts only if a quorum is connected, because backing off does not help if voters are unreachable.
  *
- * <p>A leader whose process has ended is known to be gone ({@link #leaderGone}) by its connections: this member may ask
- * for pre-votes at once, and gives them. So a leader that is merely silent can be given {@value #SILENT_TIMEOUTS}
- * election timeouts: on a busy machine it is late, not gone, and another one would be as late. The same goes for the
- * members that a leader does not hear.
+ * <p>A dead leader process is detected by its closed connections ({@link #leaderGone}), and this member may then
+ * request and grant pre-votes immediately. That allows waiting {@value #SILENT_TIMEOUTS} election timeouts for a leader
+ * that is only unresponsive: on a busy machine it is slow rather than dead, and a new leader would be just as slow. A
+ * leader waits equally long for unresponsive followers.
  *
  * <p>Thread-safe.
  */
 public final class ElectionPatience {
     static final int FACTOR_MAX = 8;
 
-    /** How many election timeouts a member may be silent whose connections stand. */
+    /** The number of election timeouts for which a connected member may be unresponsive. */
     public static final int SILENT_TIMEOUTS = 4;
 
     private final BooleanSupplier reachesMajority;
     private final BooleanSupplier mayStand;
-    private volatile boolean leaderKnown; // written under this lock, which guards the next
+    private volatile boolean leaderKnown; // written under this lock, which also guards factor
     private int factor = 1;
     private volatile boolean leaderGone;
     private volatile boolean started;
@@ -37,13 +36,17 @@ public final class ElectionPatience {
     private volatile @Nullable Runnable electionTimeout;
 
     /**
-     * @param reachesMajority whether connections stand to enough voters; asked on the engine's timers, must not block
+     * @param reachesMajority whether a quorum of voters is connected; called on SOFAJRaft's timer threads, so it must
+     *     not block
      */
     public ElectionPatience(BooleanSupplier reachesMajority) {
         this(reachesMajority, Suffrage.FULL::mayStand);
     }
 
-    /** @param mayStand as in {@link Suffrage}: until then this member waits for a leader without end */
+    /**
+     * @param mayStand whether this member may be a candidate (see {@link Suffrage}); while it may not, its election
+     *     timeout never expires
+     */
     public ElectionPatience(BooleanSupplier reachesMajority, BooleanSupplier mayStand) {
         this.reachesMajority = reachesMajority;
         this.mayStand = mayStand;
@@ -53,7 +56,7 @@ public final class ElectionPatience {
         return mayStand.getAsBoolean();
     }
 
-    /** Some member leads and is known here, or none is any more. */
+    /** Records whether a leader is known. A known leader resets the backoff. */
     public synchronized void leader(boolean known) {
         leaderGone = false;
         leaderKnown = known;
@@ -62,20 +65,20 @@ public final class ElectionPatience {
         }
     }
 
-    /** The engine has made its timers, which last for one election timeout each. */
+    /** Records that SOFAJRaft has created its timers, which must be created with the unmodified election timeout. */
     void started() {
         started = true;
     }
 
-    /** This member leads, or does no more. */
+    /** Records whether this member is the leader. */
     public void leading(boolean leads) {
         leading = leads;
     }
 
     /**
-     * What the engine is to take for its election timeout: how long it trusts a silent leader, before it asks for
-     * pre-votes or gives them. A leader takes it for the time in which a successor must take over, which stays as it
-     * is. So does a member that knows none, which has nobody to be patient with.
+     * Returns the election timeout for SOFAJRaft to use, in milliseconds: how long a follower waits for an unresponsive
+     * leader before it requests or grants pre-votes. The timeout is not extended on the leader, which uses it as the
+     * deadline of a leadership transfer, or if no leader is known.
      */
     int trusted(int electionMillis) {
         if (leaderGone) {
@@ -84,12 +87,12 @@ public final class ElectionPatience {
         return started && leaderKnown && !leading ? SILENT_TIMEOUTS * electionMillis : electionMillis;
     }
 
-    /** The leader that was known is gone, or is there after all. */
+    /** Records that the known leader is dead or, with false, that it is reachable again. */
     public void leaderGone(boolean gone) {
         leaderGone = gone;
     }
 
-    /** Lets the election timeout that is running pass now. Does not block. */
+    /** Makes the running election timeout expire now. Does not block. */
     public void electNow() {
         Runnable running = electionTimeout;
         if (running != null) {
@@ -97,12 +100,16 @@ public final class ElectionPatience {
         }
     }
 
-    /** @param expire lets the election timeout that was just started pass */
+    /**
+     * Registers the election timeout that was just started.
+     *
+     * @param expire makes that timeout expire early
+     */
     void electionTimeoutStarted(Runnable expire) {
         electionTimeout = expire;
     }
 
-    /** An election timeout passed, or an election did not come to an end in time. */
+    /** Updates the backoff after an election timeout or vote timeout has expired. */
     void timedOut() {
         boolean slow = reachesMajority.getAsBoolean();
         synchronized (this) {

@@ -6,10 +6,10 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 
 /**
- * Ends a lease that the engine gives to nobody, for ever. A leader that is its group's only voter has heard of a leader
- * at the end of time. Where it steps down while it takes in a second voter, which fell silent, the engine looks at the
- * old group once more, finds it healthy, and notes that again: after that it neither elects nor gives pre-votes until
- * its process ends.
+ * Works around a SOFAJRaft bug that leaves a follower with a leader lease that never expires. A leader that is the only
+ * voter sets its last leader timestamp to {@code Long.MAX_VALUE}. If it steps down while adding a second voter that
+ * stopped responding, SOFAJRaft checks the old configuration once more, finds it healthy, and sets that value again.
+ * The node then neither starts elections nor grants pre-votes until it is restarted.
  */
 final class EndlessLease {
     private static final VarHandle LEADER_HEARD_MILLIS = leaderHeardMillis();
@@ -25,7 +25,7 @@ final class EndlessLease {
         }
     }
 
-    /** Ends it where there is one. Waits for the engine's lock, under which a leader steps down. */
+    /** Resets a non-leader's endless lease. Waits for SOFAJRaft's lock, under which a leader steps down. */
     static void end(NodeImpl node) {
         if (!node.isLeader() && isGiven(node)) {
             LEADER_HEARD_MILLIS.setVolatile(node, Utils.monotonicMs());

@@ -20,10 +20,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The engine's requests that travel between members, each with its kind and the response that answers it. Only the kind
- * travels: Java class names differ between builds that must be able to talk.
+ * The SOFAJRaft requests that members exchange, each with its kind number and response type. Only the number is sent,
+ * because Java class names differ between builds that must interoperate.
  */
-@SuppressWarnings("ImmutableEnumChecker") // protobuf messages are immutable, only their interface does not say so
+@SuppressWarnings("ImmutableEnumChecker") // protobuf messages are immutable, but their interface is not annotated
 enum EngineMessage {
     APPEND_ENTRIES(1, AppendEntriesRequest.getDefaultInstance(), AppendEntriesResponse.getDefaultInstance()),
     REQUEST_VOTE(2, RequestVoteRequest.getDefaultInstance(), RequestVoteResponse.getDefaultInstance()),
@@ -33,7 +33,7 @@ enum EngineMessage {
     GET_FILE(6, GetFileRequest.getDefaultInstance(), GetFileResponse.getDefaultInstance()),
     PING(7, PingRequest.getDefaultInstance(), ErrorResponse.getDefaultInstance());
 
-    /** Not by the name in its protocol file: to know that takes a megabyte of protobuf's descriptors. */
+    /** Keyed by class, not by protobuf name, because looking up the name loads a megabyte of descriptors. */
     private static final Map<Class<?>, EngineMessage> BY_CLASS = new HashMap<>();
 
     static {
@@ -56,27 +56,29 @@ enum EngineMessage {
         return kind;
     }
 
-    /** An empty request, which knows how to parse one. */
+    /** Returns the request's default instance, which provides the parser. */
     Message request() {
         return request;
     }
 
-    /** An empty response, which knows how to parse one. */
+    /** Returns the response's default instance, which provides the parser. */
     Message response() {
         return response;
     }
 
-    /** For tests and for what goes wrong. */
+    /** Returns the request's protobuf name. Only for tests and error messages, because it loads the descriptors. */
     String protoName() {
         return request.getDescriptorForType().getFullName();
     }
 
-    /** The entry for a request, null for one that does not travel between members. */
+    /** Returns the constant for a request, or null if members do not exchange that request. */
     static @Nullable EngineMessage of(Message request) {
         return BY_CLASS.get(request.getClass());
     }
 
-    /** The entry for the name by which the engine's processors tell in this JVM what they want. */
+    /**
+     * Returns the constant for the request class name that a SOFAJRaft processor declares, or null if there is none.
+     */
     static @Nullable EngineMessage ofJavaClass(String className) {
         for (EngineMessage message : values()) {
             if (message.request.getClass().getName().equals(className)) {

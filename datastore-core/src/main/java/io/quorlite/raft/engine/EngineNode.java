@@ -19,7 +19,8 @@ import java.util.function.LongConsumer;
 import java.util.function.UnaryOperator;
 
 /**
- * One node of the engine: its public face, and what a member needs of it besides. Thread-safe but for start and stop.
+ * Wraps a SOFAJRaft node, and adds the operations that its public interface lacks. Thread-safe, except for start and
+ * stop.
  */
 public final class EngineNode {
     private final NodeImpl node;
@@ -42,9 +43,9 @@ public final class EngineNode {
     }
 
     /**
-     * Starts it; {@link #stop} is due whatever comes of that.
+     * Starts the node. The caller must call {@link #stop} even if this fails.
      *
-     * @param timers makes the timers of elections, votes and of a leader that hears nobody out of real ones
+     * @param timers wraps the real election, vote and step-down timers
      */
     public boolean start(QuorliteNodeOptions options, UnaryOperator<Timer> timers) {
         NodeManager.getInstance().addAddress(self.getEndpoint());
@@ -61,9 +62,9 @@ public final class EngineNode {
         return started;
     }
 
-    /** Returns when it has ended: until then the engine writes to the log, whoever is in a hurry. */
+    /** Stops the node and waits uninterruptibly, because SOFAJRaft writes to the log until it has stopped. */
     public void stop() {
-        if (started) { // one that did not start would wait for parts it never made
+        if (started) { // a node that did not start would wait for components that it never created
             node.shutdown();
             awaitEnd();
         }
@@ -85,21 +86,21 @@ public final class EngineNode {
         }
     }
 
-    /** Proposes to the log. The task's closure runs whatever comes, also where the node is stopping or has ended. */
+    /** Proposes an entry. The task's closure always runs, even if the node is stopping or has stopped. */
     public static void propose(Node node, Task task) {
         try {
             node.apply(task);
         } catch (IllegalStateException e) {
-            // It is stopping, and runs the closure all the same.
+            // The node is stopping, and still runs the closure.
         } catch (NullPointerException e) {
-            // It has ended, and has no queue any more.
+            // The node has stopped, and its queue is null.
             task.getDone().run(new Status(RaftError.ENODESHUTDOWN, "Node is shut down."));
         }
     }
 
     /**
-     * Has it take part in nothing any more. By itself it does so after errors of its log and state machine, not of its
-     * votes.
+     * Puts the node into its error state, in which it stops participating. SOFAJRaft does that automatically after log
+     * and state machine errors, but not after vote store errors.
      */
     public void fail(Throwable cause) {
         RaftException error = new RaftException(ErrorType.ERROR_TYPE_STATE_MACHINE);
@@ -108,29 +109,29 @@ public final class EngineNode {
     }
 
     /**
-     * Whether it leads as the engine has it now, not as the apply thread will hear. Does not wait for the engine's
-     * lock.
+     * Returns whether SOFAJRaft is the leader right now, which the apply thread may not know yet. Does not take
+     * SOFAJRaft's lock.
      */
     public boolean leadsNow() {
         return node.isLeader(false);
     }
 
-    /** The newest members, which may not be applied yet. */
+    /** Returns the newest configuration, which may not be applied yet. */
     public Configuration newestMembers() {
         return node.getCurrentConf();
     }
 
-    /** As {@link EndlessLease#end}. */
+    /** Resets a leader lease that would never expire; see {@link EndlessLease}. */
     public void endEndlessLease() {
         EndlessLease.end(node);
     }
 
     /**
-     * Has a majority confirm that this leader leads. Straight to the engine's handler rather than through
-     * {@link Node#readIndex}: one thread hand-over less, and who reads waits elsewhere until the index is applied.
+     * Confirms with a quorum that this member is still the leader. Calls SOFAJRaft's handler directly instead of
+     * {@link Node#readIndex}, which saves a thread switch; the reader waits for the index to be applied elsewhere.
      *
-     * @param confirmed is given the index that was committed when the round began
-     * @param failed followers are behind or just connecting, or it leads no more
+     * @param confirmed receives the commit index from the start of the round
+     * @param failed runs if followers are lagging or still connecting, or if leadership was lost
      */
     public void confirmLeadership(LongConsumer confirmed, Runnable failed) {
         node.handleReadIndexRequest(readIndex, new RpcResponseClosureAdapter<ReadIndexResponse>() {

@@ -3,23 +3,26 @@ package io.quorlite.raft.engine;
 import io.quorlite.sofajraft.rpc.RpcRequests.InstallSnapshotRequest;
 
 /**
- * Decides when the engine gets a leader's request to install a snapshot. The engine would keep a thread waiting until
- * the database is there; here the request waits alone.
+ * Decides when an InstallSnapshot request is passed to SOFAJRaft. SOFAJRaft would block a thread during the download; a
+ * request held here needs none.
  */
 @FunctionalInterface
 public interface InstallGate {
-    /** Hands on each request as it comes. */
+    /** Passes on every request immediately. */
     InstallGate OPEN = (request, turn) -> turn.install(() -> {});
 
-    /** A request has come. On the event loop: must not block. */
+    /** Receives a request. Called on the event loop; must not block. */
     void requested(InstallSnapshotRequest request, Turn turn);
 
-    /** The way on for one request; any thread may take it, once. It does not block. */
+    /**
+     * The handle for continuing one request. Exactly one method is called, once, from any thread. Neither method
+     * blocks.
+     */
     interface Turn {
-        /** Gives the request to the engine. {@code over} runs when the engine answers it, and must not block. */
+        /** Passes the request to SOFAJRaft. {@code over} runs when SOFAJRaft responds, and must not block. */
         void install(Runnable over);
 
-        /** Has the leader ask again, with the newest that it knows. */
+        /** Fails the request, so that the leader resends it with its newest snapshot record. */
         void askAgain();
     }
 }

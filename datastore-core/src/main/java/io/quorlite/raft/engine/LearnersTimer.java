@@ -6,10 +6,12 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 
 /**
- * Starts the election timer of a node that begins as a learner. The engine leaves it off, and does not start it when the node
- * gets its vote: that voter would stand for no election before another has won one, which none can whose log is shorter.
+ * Starts the election timer of a node that starts as a learner. SOFAJRaft leaves that timer off, even after a
+ * promotion. The new voter could then not be a candidate until another member has won an election, which is impossible
+ * if the other logs are shorter.
  *
- * <p>A learner with a timer notices that its leader is gone, and asks for no votes; so it is with each that has just joined.
+ * <p>A learner with a running timer notices a lost leader but requests no votes. Every newly joined member already
+ * behaves that way.
  */
 final class LearnersTimer {
     private static final VarHandle ELECTION_TIMER = electionTimer();
@@ -25,7 +27,7 @@ final class LearnersTimer {
         }
     }
 
-    /** On the thread that has just started the node. Does nothing to a timer that runs. */
+    /** Starts the election timer unless it is running. Must be called on the thread that just started the node. */
     static void start(NodeImpl node) {
         if (!node.isLeader()) {
             ((RepeatedTimer) ELECTION_TIMER.get(node)).start();

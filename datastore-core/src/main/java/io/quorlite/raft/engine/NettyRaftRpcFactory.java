@@ -7,12 +7,14 @@ import io.quorlite.sofajraft.util.Endpoint;
 import io.quorlite.sofajraft.util.SPI;
 import org.jspecify.annotations.Nullable;
 
-/** What the engine finds as its transport. It holds nothing: a client learns its transport from the node's options. */
+/**
+ * The RPC factory that SOFAJRaft loads as a service. Stateless: each client gets its transport from the node's options.
+ */
 @SPI(priority = 10)
 public final class NettyRaftRpcFactory implements RaftRpcFactory {
     @Override
     public void registerProtobufSerializer(String className, Object... args) {
-        // The messages are known; see EngineMessage.
+        // Nothing to register: EngineMessage lists all messages.
     }
 
     @Override

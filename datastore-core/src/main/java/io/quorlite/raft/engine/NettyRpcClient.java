@@ -30,10 +30,11 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The engine's way out: sends its requests through the member's {@link PeerTransport}. Thread-safe once initialised.
+ * SOFAJRaft's RPC client, which sends requests through the member's {@link PeerTransport}. Thread-safe once
+ * initialised.
  *
- * <p>Nothing here waits for a connection. The engine asks for connections while it holds the node's lock, so it is told
- * at once whether one stands, and the transport connects in the background.
+ * <p>No method waits for a connection, because SOFAJRaft requests connections while it holds the node's lock. The
+ * client reports the current connection state, and the transport connects in the background.
  */
 final class NettyRpcClient implements RpcClient {
     private @Nullable PeerTransport transport;
@@ -63,7 +64,7 @@ final class NettyRpcClient implements RpcClient {
         return true;
     }
 
-    /** Leaves the transport alone: it is not this client's. */
+    /** Unregisters the listener but leaves the transport open, because this client does not own it. */
     @Override
     public void shutdown() {
         if (transport != null && listener != null) {
@@ -78,9 +79,9 @@ final class NettyRpcClient implements RpcClient {
         listener = new PeerListener() {
             @Override
             public void connected(long memberId) {
-                // A leader that could not reach the peer at first has no replicator for it until it is told to try
-                // again. This takes the node's lock, hence not on an event loop. Before the engine has asked for a
-                // connection the group of replicators is still being made.
+                // A leader that could not reach the peer at first has no replicator for it until checkReplicator is
+                // called. That call takes the node's lock, so it must not run on an event loop. Until SOFAJRaft first
+                // requests a connection, the replicator group is still being constructed.
                 if (connectionsAsked) {
                     replicators.checkReplicator(PeerIds.of(memberId), true);
                 }
@@ -102,10 +103,13 @@ final class NettyRpcClient implements RpcClient {
 
     @Override
     public void closeConnection(Endpoint endpoint) {
-        // The connection is shared with everything else this member has to say to that one.
+        // Keep the connection: all other traffic to that member shares it.
     }
 
-    /** A ping is answered at once, with whether a connection stands: pinging is the engine's way to connect. */
+    /**
+     * Sends a request and waits for the response. A ping, which SOFAJRaft uses to connect, is answered locally with the
+     * current connection state.
+     */
     @Override
     public Object invokeSync(Endpoint endpoint, Object request, @Nullable InvokeContext context, long timeoutMillis)
             throws InterruptedException, RemotingException {
@@ -127,7 +131,7 @@ final class NettyRpcClient implements RpcClient {
         }
     }
 
-    /** Serialises the request before it returns, as the replicator uses its buffers again. */
+    /** Serialises the request before returning, because the replicator reuses its buffers. */
     @Override
     public void invokeAsync(
             Endpoint endpoint,
@@ -158,8 +162,8 @@ final class NettyRpcClient implements RpcClient {
                     + message.getDescriptorForType().getFullName());
         }
         if (options != null && message instanceof AppendEntriesRequest append && options.isOver(append.getTerm())) {
-            // A replicator of a deposed leader ends what it is at. It may have read on in what the successor has
-            // written over this log, or have taken the successor's commits for those of its own entries.
+            // A deposed leader's replicator may still finish its current request. It may have read entries that the new
+            // leader wrote over this log, or applied the new leader's commit index to its own entries.
             failed.take(new RemotingException("it leads no more in term " + append.getTerm()));
             return;
         }
@@ -209,8 +213,8 @@ final class NettyRpcClient implements RpcClient {
     }
 
     /**
-     * Called where an answer was read, with no locks held: one that is taken up on this very thread is taken up at
-     * once.
+     * Delivers a response. Called on the thread that read it, with no locks held, so the callback runs inline if that
+     * thread is its executor.
      */
     private void answered(Endpoint endpoint, InvokeCallback callback, Message response) {
         Runnable takeUp = () -> {
@@ -227,9 +231,9 @@ final class NettyRpcClient implements RpcClient {
     }
 
     /**
-     * Runs a callback where it wants to run, never in the calling thread, which may be an event loop or hold the
-     * engine's locks. A callback must not be lost, as a replicator waits for it: where its executor is full, another
-     * thread takes it.
+     * Runs a callback on its executor, never on the calling thread, which may be an event loop or hold SOFAJRaft's
+     * locks. If the executor rejects the callback, the transport's helper thread runs it, because a replicator would
+     * otherwise wait forever.
      */
     private void complete(InvokeCallback callback, Runnable completion) {
         Executor executor = callback.executor();
@@ -239,7 +243,7 @@ final class NettyRpcClient implements RpcClient {
                 return;
             }
         } catch (RejectedExecutionException e) {
-            // falls to the other thread
+            // Fall back to the transport's helper thread.
         }
         transport().runBeside(completion);
     }

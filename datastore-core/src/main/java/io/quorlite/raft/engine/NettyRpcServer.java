@@ -35,15 +35,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The engine's way in: hands requests that come over the member's {@link PeerTransport} to the engine's processors.
- * Thread-safe. Requests of the engine's command-line service are not served: membership is changed through the node
- * itself.
+ * SOFAJRaft's RPC server, which passes requests from the member's {@link PeerTransport} to SOFAJRaft's processors.
+ * Thread-safe. It does not serve SOFAJRaft's CLI service, because membership changes go through the node itself.
  *
- * <p>Appended entries are handled on the event loop: the engine puts them into its queue and answers when they are
- * durable, from another thread. That keeps their order, saves a hand-over for each, and does without the engine's own
- * executor, which may leave a task lying for a second. An AppendEntries request that arrives during its sender's
- * RequestVote is handled after the vote, on the vote's thread ({@link VoteOrdering}). Snapshots are installed on a thread of their own: nothing that
- * may wait holds one that answers votes.
+ * <p>AppendEntries is handled on the event loop: SOFAJRaft queues the entries and responds from another thread once
+ * they are durable. That preserves their order, saves a thread switch, and avoids SOFAJRaft's own executor, which can
+ * delay a task by a second. An AppendEntries request that arrives during its sender's RequestVote is handled after the
+ * vote, on the vote's thread ({@link VoteOrdering}). Snapshots are installed on a dedicated thread, so that they never
+ * block a thread that handles votes.
  */
 public final class NettyRpcServer implements RpcServer {
     private static final Logger LOG = LoggerFactory.getLogger(NettyRpcServer.class);
@@ -66,18 +65,19 @@ public final class NettyRpcServer implements RpcServer {
     private volatile boolean started;
 
     /**
-     * Makes the server of a member and registers the engine's processors with its transport, once per transport.
+     * Creates a member's server and registers SOFAJRaft's processors with the transport. Only one server may be created
+     * per transport.
      *
-     * @param threads for votes, read indexes and the like
+     * @param threads the number of worker threads for votes, ReadIndex and similar requests
      */
     public NettyRpcServer(PeerTransport transport, int threads) {
         this(transport, threads, Suffrage.FULL, InstallGate.OPEN);
     }
 
     /**
-     * As the other, for a member whose votes are not the engine's alone to give.
+     * Creates a server that also applies a voting policy and can delay snapshot installation.
      *
-     * @param installs says when the engine may install a snapshot
+     * @param installs decides when SOFAJRaft may install a snapshot
      */
     public NettyRpcServer(PeerTransport transport, int threads, Suffrage suffrage, InstallGate installs) {
         this.transport = transport;
@@ -91,8 +91,8 @@ public final class NettyRpcServer implements RpcServer {
     }
 
     /**
-     * As the engine's {@code RaftRpcServerFactory} does, but for the command-line service, whose requests would be loaded
-     * for nothing.
+     * Registers the same processors as SOFAJRaft's {@code RaftRpcServerFactory}, except those of the unused CLI
+     * service.
      */
     private void registerProcessors() {
         AppendEntriesRequestProcessor entries = new AppendEntriesRequestProcessor(executor);
@@ -123,7 +123,10 @@ public final class NettyRpcServer implements RpcServer {
         return made;
     }
 
-    /** Has a leader's entries refused while {@code room} says that there is none; asked on the event loop. */
+    /**
+     * Makes the server reject the leader's entries while {@code room} reports a full disk. It is called on the event
+     * loop.
+     */
     public void takeEntriesWhile(BooleanSupplier room) {
         this.room = room;
     }
@@ -140,7 +143,7 @@ public final class NettyRpcServer implements RpcServer {
         started = false;
         transport.removeListener(contexts);
         contexts.dropAll();
-        executor.shutdown(); // no interrupt: a vote may be on its way to the disk
+        executor.shutdown(); // no interrupt, because a vote may be in the middle of a disk write
         installer.shutdown();
     }
 
@@ -156,7 +159,7 @@ public final class NettyRpcServer implements RpcServer {
             LOG.debug("{} is not served", processor.interest());
             return;
         }
-        @SuppressWarnings("unchecked") // the processor asked for requests of this class
+        @SuppressWarnings("unchecked") // the processor declared interest in requests of this class
         RpcProcessor<Message> typed = (RpcProcessor<Message>) processor;
         transport.handleOnEventLoop(kind.kind(), (request, payload) -> accept(kind, typed, request, payload));
     }
@@ -251,16 +254,19 @@ public final class NettyRpcServer implements RpcServer {
     private static void nothing() {}
 
     /**
-     * A leader that loses its office while it gathers entries for a follower may read on in what its successor has
-     * written over its own. The two together were never one log, and a follower that took them for one would keep the
-     * first for good.
+     * Returns whether the request contains entries from a later term than its own. A leader that is deposed while it
+     * collects entries for a follower may read entries that its successor has written over its log. Such a mix was
+     * never a valid log, and a follower that accepted it would keep the stale entries permanently.
      */
     private static boolean hasLaterEntries(AppendEntriesRequest append) {
         int count = append.getEntriesCount();
         return count > 0 && append.getEntries(count - 1).getTerm() > append.getTerm(); // terms only grow
     }
 
-    /** Whether the engine answers the request in its turn: heartbeats, which carry nothing, are answered out of it. */
+    /**
+     * Returns whether SOFAJRaft sends the response to this request in sequence. Heartbeats carry no entries and bypass
+     * the sequence.
+     */
     private static boolean isSequenced(Message message) {
         return message instanceof AppendEntriesRequest append && (append.getEntriesCount() > 0 || append.hasData());
     }
@@ -275,7 +281,7 @@ public final class NettyRpcServer implements RpcServer {
         return started;
     }
 
-    /** One request to install a snapshot. */
+    /** One pending InstallSnapshot request. */
     private final class Installing implements InstallGate.Turn {
         private final RpcProcessor<Message> processor;
         private final InboundRequest request;
@@ -306,7 +312,7 @@ public final class NettyRpcServer implements RpcServer {
         }
     }
 
-    /** The way back for one request; {@code answered} runs just before the answer leaves. */
+    /** The response channel of one request. {@code answered} runs just before the response is sent. */
     private record Context(InboundRequest request, PeerContexts.MemberConnection connection, Runnable answered)
             implements RpcContext {
         @Override

@@ -7,8 +7,8 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A timer of elections, whose timeouts last as long as its member's {@link ElectionPatience} wants. That is asked again
- * after each usual timeout: where a leader was found meanwhile, who watches it does so no less closely than ever.
+ * An election or vote timer whose timeouts are extended by the member's {@link ElectionPatience}. The backoff is
+ * checked again after each base timeout, so that a leader found in the meantime is monitored with the normal timeout.
  * Thread-safe.
  */
 final class PatientTimer implements Timer {
@@ -16,7 +16,9 @@ final class PatientTimer implements Timer {
     private final ElectionPatience patience;
     private final boolean waitsForLeader;
 
-    /** @param waitsForLeader whether it times the wait for a leader, which may be cut short, and not that for votes */
+    /**
+     * @param waitsForLeader true for the election timer, which can be expired early; false for the vote timer
+     */
     PatientTimer(Timer timer, ElectionPatience patience, boolean waitsForLeader) {
         this.timer = timer;
         this.patience = patience;
@@ -47,7 +49,7 @@ final class PatientTimer implements Timer {
         private final TimerTask task;
         private final long delay;
         private final TimeUnit unit;
-        private long passed; // usual timeouts; guarded by this, as are the next
+        private long passed; // base timeouts elapsed; this and the following fields are guarded by this
         private boolean hurried;
         private State state = State.PENDING;
         private Timeout current;
@@ -61,7 +63,7 @@ final class PatientTimer implements Timer {
             }
         }
 
-        /** Lets it pass now, on the timer's thread. */
+        /** Makes the timeout expire now, on the timer's thread. */
         synchronized void expire() {
             if (state == State.PENDING && current.cancel()) {
                 hurried = true;
@@ -93,7 +95,7 @@ final class PatientTimer implements Timer {
                 return false;
             }
             state = State.CANCELLED;
-            current.cancel(); // or it runs now and finds the state
+            current.cancel(); // if this fails, the task is running and will see CANCELLED
             return true;
         }
 

@@ -10,22 +10,22 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a leader learns of the other members from their answers, and from nothing else: the engine's own numbers begin
- * with a guess. Thread-safe.
+ * The leader's record of each member's progress, derived only from responses. SOFAJRaft's own indexes are not used,
+ * because they start from a guess. Thread-safe.
  */
 public final class PeerAnswers {
     /**
-     * How a member stands in a term.
+     * A member's replication state in one term.
      *
-     * @param matchIndex the last index that its log is known to share with the leader's
-     * @param silentNanos since its last answer; Long.MAX_VALUE for none in this term
-     * @param copying whether it is being sent the database
-     * @param copied whether it was or is being sent it in this term
+     * @param matchIndex the highest index up to which the member's log is known to match the leader's
+     * @param silentNanos the time since its last response; {@code Long.MAX_VALUE} if it has not responded in this term
+     * @param copying whether a snapshot is being sent to it
+     * @param copied whether a snapshot was or is being sent to it in this term
      */
     public record View(long matchIndex, long silentNanos, boolean copying, boolean copied) {
         static final View NOTHING = new View(0, Long.MAX_VALUE, false, false);
 
-        /** Whether it answered during the last {@code millis}. */
+        /** Returns whether the member responded within the last {@code millis} milliseconds. */
         public boolean heardWithin(long millis) {
             return silentNanos <= TimeUnit.MILLISECONDS.toNanos(millis);
         }
@@ -33,13 +33,13 @@ public final class PeerAnswers {
 
     private final Map<Long, Heard> members = new ConcurrentHashMap<>();
 
-    /** What was heard of {@code memberId} by this member as the leader of {@code term}. */
+    /** Returns the state of {@code memberId} as this member observed it while it was the leader of {@code term}. */
     public View view(long memberId, long term) {
         Heard heard = members.get(memberId);
         return heard == null ? View.NOTHING : heard.view(term);
     }
 
-    /** A request leaves; null where its answer tells nothing. */
+    /** Registers an outgoing request. Returns null if its response says nothing about replication progress. */
     @Nullable Request sent(long memberId, Message request) {
         if (request instanceof AppendEntriesRequest append) {
             return new Request(
@@ -58,7 +58,7 @@ public final class PeerAnswers {
         return heard != null ? heard : members.computeIfAbsent(memberId, id -> new Heard());
     }
 
-    /** A request under way; keeps nothing of its content. */
+    /** An in-flight request. Does not retain the request's entries. */
     static final class Request {
         private final Heard heard;
         private final long term;

@@ -15,24 +15,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the engine takes for the connections of other members, one for each member, however often that member
- * reconnects.
+ * The logical connections that SOFAJRaft sees: one per member, regardless of how often that member reconnects.
  *
- * <p>The engine keeps a thread, a sequence of requests and a queue of their answers for each pair of peers, and drops
- * them when it is told that their connection closed. Were it told of each closed socket, an answer to a request from
- * before would meet the sequence begun after, take another answer's place there, and all that follow would wait for
- * ever. So it is told only when a member has been away for so long that nothing of it can be under way any more; until
- * then the sequence goes on.
+ * <p>For each pair of peers, SOFAJRaft keeps a thread, a request sequence and a response queue, and discards them when
+ * the connection closes. If every closed socket were reported, a late response could take another response's slot in
+ * the new sequence, and all later responses would wait forever. A close is therefore reported only after the member has
+ * been disconnected so long that none of its requests can still be in flight.
  *
- * <p>Should an answer get lost all the same, the ones behind it never leave, and the member's log would stand still.
- * Where requests keep coming and no answer leaves for long, sequence and connection are given up and begun anew.
+ * <p>If a response is lost anyway, the later ones are never sent and the member's log stalls. So if requests keep
+ * arriving and no response is sent for a long time, both the sequence and the connection are reset.
  */
 final class PeerContexts implements PeerListener {
     private static final Logger LOG = LoggerFactory.getLogger(PeerContexts.class);
 
     private static final long AWAY_MILLIS = 5_000;
 
-    /** Far beyond what a write to a disk that works takes. */
+    /**
+     * The time without a response after which a connection is reset. Far longer than a write to a healthy disk takes.
+     */
     static final long STALLED_MILLIS = 15_000;
 
     private final PeerTransport transport;
@@ -63,7 +63,7 @@ final class PeerContexts implements PeerListener {
         });
     }
 
-    /** Ends the engine's threads for all members. */
+    /** Closes the logical connections of all members, which stops SOFAJRaft's threads for them. */
     void dropAll() {
         connections.keySet().forEach(this::drop);
     }
@@ -81,8 +81,8 @@ final class PeerContexts implements PeerListener {
         private final long memberId;
         private final Map<String, Object> attributes = new ConcurrentHashMap<>();
         private final VoteOrdering voteOrdering = new VoteOrdering();
-        private int unanswered; // guarded by this, as is the next
-        private long movedNanos; // when an answer left last, or the first request that waits for one came
+        private int unanswered; // guarded by this, like movedNanos
+        private long movedNanos; // the time of the last response, or of the first request after an idle period
 
         MemberConnection(long memberId) {
             this.memberId = memberId;
@@ -92,7 +92,10 @@ final class PeerContexts implements PeerListener {
             return voteOrdering;
         }
 
-        /** A request came whose answer has its place in the sequence. */
+        /**
+         * Records the arrival of a request whose response is sent in sequence. Resets the connection if responses have
+         * stalled.
+         */
         void began() {
             boolean stalled;
             synchronized (this) {
@@ -113,7 +116,7 @@ final class PeerContexts implements PeerListener {
             }
         }
 
-        /** Its answer left. */
+        /** Records that a sequenced response was sent. */
         synchronized void answered() {
             unanswered = Math.max(0, unanswered - 1);
             movedNanos = System.nanoTime();
@@ -134,7 +137,7 @@ final class PeerContexts implements PeerListener {
             return attributes.putIfAbsent(key, value);
         }
 
-        /** The engine does this when too many answers are waiting for an earlier one. */
+        /** Closes the socket. SOFAJRaft calls this if too many responses are queued behind an earlier one. */
         @Override
         public void close() {
             transport.disconnectInbound(memberId, "the engine gave it up");

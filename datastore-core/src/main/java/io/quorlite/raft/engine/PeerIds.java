@@ -4,7 +4,7 @@ import io.quorlite.raft.transport.MemberIds;
 import io.quorlite.sofajraft.entity.PeerId;
 import io.quorlite.sofajraft.util.Endpoint;
 
-/** The engine's names for members: the member id as text in the place of a host, and a port that means nothing. */
+/** Converts between member IDs and SOFAJRaft's peer IDs, which hold the member ID as the host and a dummy port. */
 public final class PeerIds {
     private static final int PORT = 1;
 

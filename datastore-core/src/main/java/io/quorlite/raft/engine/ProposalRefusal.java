@@ -6,10 +6,7 @@ import io.quorlite.sofajraft.Status;
 import io.quorlite.sofajraft.error.RaftError;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Tells the engine's refusals of a proposal, which came before it was appended, from failures that leave its outcome
- * open.
- */
+/** Distinguishes proposals that SOFAJRaft rejected before appending them from failures with an unknown outcome. */
 public final class ProposalRefusal {
     private static final String IS_NOT_LEADER = "Is not leader.";
     private static final String IS_TRANSFERRING = "Is transferring leadership.";
@@ -18,14 +15,15 @@ public final class ProposalRefusal {
     private ProposalRefusal() {}
 
     /**
-     * The refusal that a failed {@code status} tells of; null where the proposal may be in the log, and may be
-     * committed.
+     * Returns the rejection that a failed {@code status} represents, or null if the proposal may be in the log and may
+     * still commit.
      */
     public static @Nullable ReplicationException of(Status status) {
         String message = String.valueOf(status.getErrorMsg());
         RaftError error = status.getRaftError();
         if (error == RaftError.EBUSY) {
-            // A leader that hands over is as good as gone: the next one takes it.
+            // Treat a leader that is transferring leadership as no longer the leader, so that the proposal goes to the
+            // next one.
             return new ReplicationException(
                     message.equals(IS_TRANSFERRING) ? Kind.NOT_LEADER : Kind.OVERLOADED, message);
         }

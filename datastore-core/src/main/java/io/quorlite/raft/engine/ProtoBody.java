@@ -11,8 +11,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 
 /**
- * A protobuf message as the payload of a frame. A response has one byte before it that says whether it is the request's
- * own response or the engine's error response.
+ * A protobuf message as the payload of a frame. A response has a one-byte prefix that distinguishes the request's
+ * normal response type from SOFAJRaft's {@code ErrorResponse}.
  */
 final class ProtoBody implements FrameBody {
     private static final int ERROR = 0;
@@ -72,7 +72,7 @@ final class ProtoBody implements FrameBody {
                 payload.readUnsignedByte() == ERROR ? ErrorResponse.getDefaultInstance() : kind.response(), payload);
     }
 
-    /** The message owns its bytes: the stream copies them out of the buffer. */
+    /** Parses a message. Its bytes are copied, so it stays valid after the buffer is released. */
     private static Message parse(Message empty, ByteBuf payload) throws InvalidProtocolBufferException {
         return empty.getParserForType().parseFrom(CodedInputStream.newInstance(payload.nioBuffer()));
     }

@@ -10,8 +10,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The engine's options for one node, with the transport its requests go through. The engine hands them to
- * {@link NettyRpcClient}, so that several nodes in one process each use their own transport.
+ * SOFAJRaft's node options, extended with the node's transport. SOFAJRaft passes them to {@link NettyRpcClient}, so
+ * that each node in a process uses its own transport.
  */
 public final class QuorliteNodeOptions extends NodeOptions {
     private final @Nullable PeerTransport transport;
@@ -21,29 +21,31 @@ public final class QuorliteNodeOptions extends NodeOptions {
     private LongSupplier newestTerm = () -> 0;
 
     /**
-     * @param transport null for a group of one, which has nobody to send to
-     * @param patience how long votes may take
-     * @param replication hears of what the node replicates
+     * @param transport null for a single-node cluster without networking
+     * @param patience adapts the election and vote timeouts
+     * @param replication receives replication events
      */
     public QuorliteNodeOptions(
             @Nullable PeerTransport transport, ElectionPatience patience, ReplicationListener replication) {
         this.transport = transport;
         this.patience = patience;
         this.replication = replication;
-        // A group of one has no answers to take up; without an executor the engine would start threads for them.
+        // A node without a transport gets no responses, but without an executor SOFAJRaft would start threads for them.
         AnswerLoop loop = new AnswerLoop(transport == null ? GlobalEventExecutor.INSTANCE : transport.eventLoop());
         setAppendEntriesExecutors(new DefaultFixedThreadsExecutorGroup(new SingleThreadExecutor[] {loop}));
     }
 
     /**
-     * @param term the newest that the node has written down, which it does before it follows a leader of that term;
-     * must not block
+     * Sets the source of the node's current term.
+     *
+     * @param term supplies the newest stored term, which the node stores before it follows that term's leader; must not
+     *     block
      */
     public void setNewestTerm(LongSupplier term) {
         newestTerm = term;
     }
 
-    /** Whether the node has gone on to a later term, and maybe to the log of that one's leader. */
+    /** Returns whether the node has moved past {@code term}, so that its log may contain a later leader's entries. */
     boolean isOver(long term) {
         return newestTerm.getAsLong() > term;
     }
@@ -52,23 +54,27 @@ public final class QuorliteNodeOptions extends NodeOptions {
         return transport;
     }
 
-    /** Also how long the engine trusts a leader that is silent. */
+    /**
+     * Returns the adapted election timeout, which SOFAJRaft also uses as the time for which a follower trusts an
+     * unresponsive leader.
+     */
     @Override
     public int getElectionTimeoutMs() {
         return patience.trusted(super.getElectionTimeoutMs());
     }
 
-    /** How long a leader goes on without hearing a majority. */
+    /** Returns how long a leader stays in office without responses from a quorum, in milliseconds. */
     @Override
     public int getLeaderLeaseTimeoutMs() {
         return ElectionPatience.SILENT_TIMEOUTS * super.getLeaderLeaseTimeoutMs();
     }
 
     /**
-     * How long an answer may take.
+     * Returns the timeout for a response, in nanoseconds.
      *
-     * @param engineMillis what the engine would wait, which for heartbeats is half an election timeout: an answer that
-     *     comes later would not count as a sign of life, and the next heartbeat waits for it anyway
+     * @param engineMillis SOFAJRaft's own timeout. For heartbeats it is only half an election timeout and is extended
+     *     here, because a later response would not count as a sign of life although the next heartbeat waits for it
+     *     anyway
      */
     long answerNanos(EngineMessage kind, long engineMillis) {
         long electionMillis = super.getElectionTimeoutMs();
@@ -85,7 +91,7 @@ public final class QuorliteNodeOptions extends NodeOptions {
         return patience;
     }
 
-    /** What members answered to this one as the leader. */
+    /** Returns the progress of the other members, as observed while this member is the leader. */
     public PeerAnswers answers() {
         return answers;
     }
@@ -94,7 +100,7 @@ public final class QuorliteNodeOptions extends NodeOptions {
         return replication;
     }
 
-    /** As the engine's own check, which needs a class of its stock transport. */
+    /** Replaces SOFAJRaft's validation, which needs a class of its default transport. */
     @Override
     public void validate() {
         requireText("logUri", getLogUri());

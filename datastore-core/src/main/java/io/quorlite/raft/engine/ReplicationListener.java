@@ -2,14 +2,11 @@ package io.quorlite.raft.engine;
 
 import io.quorlite.sofajraft.ReplicatorGroup;
 
-/**
- * Hears of the replication to other members, which the engine does not tell anyone but its RPC client. Calls come from
- * any thread.
- */
+/** Receives replication events, which SOFAJRaft exposes only to its RPC client. Called on any thread. */
 public interface ReplicationListener {
-    /** The node starts, with these replicators. */
+    /** Called at startup with the node's replicator group. */
     void replicators(ReplicatorGroup replicators);
 
-    /** The engine has taken up a member's answer to entries or a heartbeat; none of its locks is held. */
+    /** Called after SOFAJRaft has handled a member's AppendEntries or heartbeat response. No SOFAJRaft lock is held. */
     void answered(long memberId);
 }

@@ -17,33 +17,33 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs what tells a leader's replicators of new entries on the event loop that sends them. The engine has a pool for
- * this, whose thread is woken for each follower and each append and wakes the loop in its turn: two wake-ups, of which
- * one is left. Everything else that the engine gives to its pool stays there. Thread-safe.
+ * Runs the tasks that notify a leader's replicators of new entries directly on the event loop that sends the entries.
+ * SOFAJRaft would wake a pool thread for each follower and append, which would then wake the loop; this saves one of
+ * the two wake-ups. All other tasks still go to SOFAJRaft's pool. Thread-safe.
  *
- * <p>The engine knows one pool for each group in a process, for ever; whose replicators are meant therefore follows
- * from the thread that asks: a loop of a transport, or a thread that the engine made when a member started.
+ * <p>SOFAJRaft registers one pool per group for the life of the process, so the member is identified by the calling
+ * thread: either a transport's event loop, or a thread that SOFAJRaft created while that member started.
  */
 final class ReplicatorWakeUps extends ThreadPoolExecutor {
-    /**
-     * What the log manager runs elsewhere has this in the name of its class: to tell replicators of entries, and to
-     * stop.
-     */
+    /** The class name prefix of the log manager's tasks, which notify replicators of new entries or of a stop. */
     static final String OF_LOG_MANAGER = LogManager.class.getPackageName() + ".impl.LogManagerImpl";
 
     private static final InheritableThreadLocal<@Nullable EventExecutor> MEMBERS_LOOP = new InheritableThreadLocal<>();
     private static final Set<String> GROUPS = ConcurrentHashMap.newKeySet();
 
-    /** The engine's own pool. */
+    /** Gives access to SOFAJRaft's default pool. */
     private static final class EnginePool extends ThreadPoolsFactory {
         static final ThreadPoolExecutor POOL = getExecutor("");
     }
 
     private ReplicatorWakeUps() {
-        super(0, 1, 0, TimeUnit.SECONDS, new SynchronousQueue<>()); // never has a thread
+        super(0, 1, 0, TimeUnit.SECONDS, new SynchronousQueue<>()); // never starts a thread
     }
 
-    /** Starts a member of {@code group} by {@code init}, which makes the engine's threads for it. */
+    /**
+     * Runs {@code init} to start a member of {@code group}, and associates the threads that it creates with the
+     * transport's event loop.
+     */
     static boolean during(String group, PeerTransport transport, BooleanSupplier init) {
         if (GROUPS.add(group)) {
             ThreadPoolsFactory.registerThreadPool(group, new ReplicatorWakeUps());
@@ -64,9 +64,9 @@ final class ReplicatorWakeUps extends ThreadPoolExecutor {
         }
         try {
             loop.execute(task);
-            return CompletableFuture.completedFuture(null); // nobody waits for it
+            return CompletableFuture.completedFuture(null); // SOFAJRaft never waits for this future
         } catch (RejectedExecutionException e) {
-            return EnginePool.POOL.submit(task); // the transport is closed before the engine's last words
+            return EnginePool.POOL.submit(task); // the transport can close before SOFAJRaft submits its last tasks
         }
     }
 

@@ -19,26 +19,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The engine's timers over scheduled executors, which sleep until something is due; the stock ones wake each
- * millisecond and are most of an idle node's CPU. Found by the engine as a service. Each timer has one thread, started
- * when it is first used; nothing is ever interrupted, since an interrupt closes the file a thread is writing to.
+ * Implements SOFAJRaft's timers with scheduled executors, which sleep until a task is due. The default timers wake
+ * every millisecond and account for most of an idle node's CPU. SOFAJRaft loads this class as a service. Each timer has
+ * one lazily started thread, which is never interrupted, because an interrupt closes the file that a thread is writing.
  *
- * <p>Those of elections are stretched by the {@link ElectionPatience} of their node, see {@link #stretching}.
+ * <p>Election and vote timers are extended by the node's {@link ElectionPatience}; see {@link #stretching}.
  */
 @SPI(priority = 10)
 public final class ScheduledRaftTimerFactory implements RaftTimerFactory {
     private static final Logger LOG = LoggerFactory.getLogger(ScheduledRaftTimerFactory.class);
 
-    /** Of the node that this thread is starting. */
+    /** The timer settings of the node that the current thread is starting. */
     private static final ThreadLocal<@Nullable Starting> STARTING = new ThreadLocal<>();
 
     private record Starting(ElectionPatience patience, UnaryOperator<Timer> timers) {}
 
     /**
-     * Starts a node by {@code init}, with its election timers stretched by {@code patience}. The engine shares this
-     * factory among all nodes of a process, but makes a node's timers within its start, on the same thread.
+     * Runs {@code init} to start a node whose election timers back off according to {@code patience}. SOFAJRaft shares
+     * this factory among all nodes of a process, but creates a node's timers on the thread that starts the node.
      *
-     * @param timers what becomes of the timers of elections, votes and of a leader that hears nobody
+     * @param timers wraps the election, vote and step-down timers
      */
     static boolean stretching(ElectionPatience patience, UnaryOperator<Timer> timers, BooleanSupplier init) {
         STARTING.set(new Starting(patience, timers));
@@ -163,7 +163,7 @@ public final class ScheduledRaftTimerFactory implements RaftTimerFactory {
             }
             ScheduledFuture<?> scheduled = future;
             if (scheduled != null) {
-                scheduled.cancel(false); // takes it out of the queue
+                scheduled.cancel(false); // removes the task from the queue
             }
             return true;
         }

@@ -1,11 +1,11 @@
 package io.quorlite.raft.engine;
 
 /**
- * What a member may do in elections beyond the engine's own rules, which trust the log to be all that it ever was.
- * Asked on event loops and timers: does not block.
+ * Restrictions on a member's part in elections beyond SOFAJRaft's rules, which assume that the log never loses entries.
+ * Called on event loops and timer threads; must not block.
  */
 public interface Suffrage {
-    /** As the engine has it. */
+    /** The policy that adds no restrictions to SOFAJRaft's rules. */
     Suffrage FULL = new Suffrage() {
         @Override
         public boolean mayVoteFor(long lastTerm, long lastIndex) {
@@ -18,28 +18,25 @@ public interface Suffrage {
         }
     };
 
-    /**
-     * Whether a candidate whose log ends with the entry {@code lastIndex} of {@code lastTerm} may have this member's
-     * vote.
-     */
+    /** Returns whether this member may vote for a candidate whose last entry has the given term and index. */
     boolean mayVoteFor(long lastTerm, long lastIndex);
 
-    /** Whether this member may be a candidate. */
+    /** Returns whether this member may be a candidate. */
     boolean mayStand();
 
     /**
-     * Whether this member leads. A leader gives no pre-vote against itself: it steps down when it hears no majority.
-     * The engine judges by when it heard the last of those that it counts among the living, which is long ago where one
-     * of them is being restarted.
+     * Returns whether this member is the leader. A leader must not grant pre-votes; it steps down on its own if it
+     * loses its quorum. SOFAJRaft decides by the oldest response among the members that it considers alive, which can
+     * be long ago if one of them is restarting.
      */
     default boolean leads() {
         return false;
     }
 
     /**
-     * Whether a candidate has this member's pre-vote though it is no voter that this member knows of. The engine refuses all
-     * such, also one that got its vote while this member was away, and without whom there is no leader to say so. A pre-vote
-     * binds nobody: the vote itself is the engine's.
+     * Returns whether to grant a pre-vote to a candidate that this member does not know as a voter. SOFAJRaft rejects
+     * all such candidates, including one that was promoted while this member was down and is needed to elect any
+     * leader. This is safe because a pre-vote is not binding, and SOFAJRaft still decides the real vote.
      */
     default boolean backsUnknown(long candidateId, long lastTerm, long lastIndex) {
         return false;

@@ -1,13 +1,13 @@
 /**
- * What hangs on the engine's insides, beyond the interfaces by which {@link io.quorlite.raft} uses it.
+ * All code that depends on SOFAJRaft's internals, beyond the interfaces that {@link io.quorlite.raft} uses.
  *
- * <p>Its way to other members: {@link io.quorlite.raft.engine.NettyRaftRpcFactory} and its neighbours, over the
- * {@link io.quorlite.raft.transport.PeerTransport}. Its timers, and how long it trusts whom:
- * {@link io.quorlite.raft.engine.ScheduledRaftTimerFactory}, {@link io.quorlite.raft.engine.ElectionPatience}. What its
- * node class can do and its interface does not say: {@link io.quorlite.raft.engine.EngineNode}.
+ * <p>RPC: {@link io.quorlite.raft.engine.NettyRaftRpcFactory} and related classes, on top of
+ * {@link io.quorlite.raft.transport.PeerTransport}. Timers and election timeouts:
+ * {@link io.quorlite.raft.engine.ScheduledRaftTimerFactory}, {@link io.quorlite.raft.engine.ElectionPatience}.
+ * Operations that SOFAJRaft's {@code Node} interface does not expose: {@link io.quorlite.raft.engine.EngineNode}.
  *
- * <p>What is assumed of the engine here, and nowhere promised by it, is written down in {@code EngineAssumptionsTest},
- * a test for each assumption: a new version of the engine that breaks one fails by its name.
+ * <p>{@code EngineAssumptionsTest} has one test for each undocumented SOFAJRaft behaviour that this package relies on,
+ * so an upgrade that breaks an assumption fails the test named after it.
  */
 @NullMarked
 package io.quorlite.raft.engine;

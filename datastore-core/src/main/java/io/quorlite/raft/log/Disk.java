@@ -5,27 +5,27 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * The file system as the stores of this package see it. A change to a directory (a file made, renamed or removed)
- * survives a crash for certain only after {@link #syncDirectory}. Thread-safe.
+ * The file system interface of this package's stores. Creating, renaming or deleting a file is guaranteed to survive a
+ * crash only after {@link #syncDirectory}. Thread-safe.
  */
 public interface Disk {
-    /** The file system of this machine. */
+    /** Returns the real file system. */
     static Disk local() {
         return LocalDisk.INSTANCE;
     }
 
-    /** Makes {@code directory} and what is missing above it, durably. Does nothing where it exists. */
+    /** Durably creates {@code directory} and any missing parents. Does nothing if it exists. */
     void createDirectories(Path directory) throws IOException;
 
-    /** The names of the files in {@code directory}, sorted. */
+    /** Returns the sorted names of the files in {@code directory}. */
     List<String> list(Path directory) throws IOException;
 
     boolean exists(Path file) throws IOException;
 
-    /** Makes an empty file, in place of any that has this name. */
+    /** Creates an empty file, replacing any existing one. */
     DiskFile create(Path file) throws IOException;
 
-    /** Opens a file that exists, for reading and writing. */
+    /** Opens an existing file for reading and writing. */
     DiskFile open(Path file) throws IOException;
 
     /** Renames within one directory, atomically. */
@@ -33,6 +33,6 @@ public interface Disk {
 
     void delete(Path file) throws IOException;
 
-    /** Makes the names in {@code directory} durable. */
+    /** Makes the entries of {@code directory} durable. */
     void syncDirectory(Path directory) throws IOException;
 }

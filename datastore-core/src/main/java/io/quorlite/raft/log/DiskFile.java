@@ -9,13 +9,14 @@ public interface DiskFile extends Closeable {
     long size() throws IOException;
 
     /**
-     * Reads until {@code target} is full or the file ends. Returns the number of bytes read, 0 at or behind the end.
+     * Reads until {@code target} is full or the file ends. Returns the number of bytes read, which is 0 at or after the
+     * end.
      */
     int read(ByteBuffer target, long position) throws IOException;
 
-    /** Writes all that remains in {@code source}; the file grows where need be. */
+    /** Writes all remaining bytes of {@code source}, growing the file if needed. */
     void write(ByteBuffer source, long position) throws IOException;
 
-    /** Makes everything written to the file so far durable. After an exception nothing is known of any of it. */
+    /** Makes all previous writes durable. After an exception, the state of all unsynced writes is unknown. */
     void force() throws IOException;
 }

@@ -5,10 +5,12 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Entries in memory: the newest of the log, bounded in count and bytes, and a few that were read from the disk last
- * (the engine asks for the whole entry where it wants the term before a follower's next index, with every heartbeat).
+ * A cache of the newest log entries, limited in count and bytes, plus a few entries recently read from disk. The latter
+ * help because, for every heartbeat, SOFAJRaft reads the whole entry before a follower's next index just to get its
+ * term.
  *
- * <p>{@link #get} and {@link #addRead} may run together, under the log's read lock; the others need its write lock.
+ * <p>{@link #get} and {@link #addRead} may run concurrently under the log's read lock; the other methods need its write
+ * lock.
  */
 final class EntryCache {
     private static final int READ_SLOTS = 16;
@@ -49,7 +51,7 @@ final class EntryCache {
         }
     }
 
-    /** The entry, for the caller to keep; null if it is not here. */
+    /** Returns a copy of the entry that the caller may keep, or null if the entry is not cached. */
     @Nullable LogEntry get(long index) {
         LogEntry found =
                 index >= first && index <= last ? ring[slot(index)] : reads.get((int) (index & (READ_SLOTS - 1)));

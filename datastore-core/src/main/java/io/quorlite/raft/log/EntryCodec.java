@@ -12,14 +12,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The payload of a record: the lists of peers that the entry has, then its data.
+ * Encodes the payload of a log record: the entry's peer lists, then its data.
  *
  * <pre>
- * for each list whose flag is set (peers 1, old peers 2, learners 4, old learners 8): count (4), then for each peer
- * length (4) and text (UTF-8); then, with flag 16, data up to the end of the payload
+ * for each list whose flag is set (peers 1, old peers 2, learners 4, old learners 8):
+ *     count (4), then for each peer: length (4) and text (UTF-8)
+ * if flag 16 is set: data, up to the end of the payload
  * </pre>
  *
- * <p>A list that is null and an empty one are different entries and stay so. Stateless.
+ * <p>The difference between a null list and an empty list is preserved. Stateless.
  */
 final class EntryCodec {
     private static final int PEERS = 1;
@@ -74,8 +75,7 @@ final class EntryCodec {
     }
 
     /**
-     * Restores the entry from a payload whose checksum was right; {@code payload} is read from its position to its
-     * limit.
+     * Decodes an entry from a payload with a verified checksum. Reads {@code payload} from its position to its limit.
      */
     static LogEntry decode(RecordHeader header, ByteBuffer payload) {
         LogEntry entry = new LogEntry(EntryType.forNumber(header.entryType()));
@@ -103,7 +103,7 @@ final class EntryCodec {
         return peers;
     }
 
-    /** The data in an array of its own: whoever keeps it keeps no more than that. */
+    /** Copies the data into a new array, so that keeping it does not retain the rest of the buffer. */
     private static ByteBuffer decodeData(ByteBuffer payload) {
         if (!payload.hasRemaining()) {
             return LogEntry.EMPTY_DATA;
@@ -114,8 +114,8 @@ final class EntryCodec {
     }
 
     /**
-     * Another entry with the same content, sharing only the bytes of the data. The engine changes log ids in place, and
-     * a state machine may move the position of the data it is given.
+     * Copies an entry, sharing only the data bytes. The copy is needed because SOFAJRaft changes log IDs in place, and
+     * a state machine may move the data buffer's position.
      */
     static LogEntry copyOf(LogEntry entry) {
         LogEntry copy = new LogEntry(entry.getType());

@@ -15,32 +15,42 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Readers that may still be on their way to entries which are about to go. The engine's log manager compares an index
- * with the bounds of the log under its lock, lets go of that, and asks the store only then; what is gone by then counts
- * as damage and ends the node. The bounds move before the store is told to cut, so whoever is late is in its
- * {@code getEntry} or {@code getTerm} when the cut begins: that is where this looks for them.
+ * Waits for threads that may be about to read entries that are being dropped. SOFAJRaft's log manager checks an index
+ * against the log's bounds under its lock, but reads the store after releasing that lock. An entry that is gone by then
+ * is treated as corruption and stops the node. The bounds move before the store is told to drop entries, so any late
+ * reader is already inside the manager's {@code getEntry} or {@code getTerm}. This class finds such threads by their
+ * stack traces.
  *
- * <p>Who is late waits for nothing but maybe the log's own lock, so that in a large process few threads have to be
- * looked at. There is one look for each cut, which comes after thousands of entries, and more only while somebody is
- * late. {@link #arrived} is for any thread, the rest for one at a time.
+ * <p>A late reader can block only on the log's own lock, so a large process needs to inspect only a few threads. Stacks
+ * are sampled once per compaction, which happens every few thousand entries, and again only while a reader is late. Any
+ * thread may call {@link #arrived}; the other methods must not be called concurrently.
  */
 final class LateReaders {
     private static final Logger log = LoggerFactory.getLogger(LateReaders.class);
     private static final String MANAGER = LogManagerImpl.class.getName();
     private static final Set<String> QUESTIONS = Set.of("getEntry", "getTerm");
-    /** Among so many nobody is left out, whatever stands between the engine and this log, and waits there. */
+    /**
+     * Up to this number of threads, all are inspected, including any that block in a wrapper between SOFAJRaft and this
+     * log.
+     */
     private static final int FEW_THREADS = 100;
-    /** More than lie between the engine's question and whatever it waits for. */
+    /**
+     * The stack depth to sample. More than the frames between SOFAJRaft's read method and any point at which it can
+     * block.
+     */
     private static final int FRAMES_MAX = 32;
 
     private static final long PAUSE_NANOS = TimeUnit.MICROSECONDS.toNanos(200);
-    /** How long a cut waits before it is left to the next one, and how long cuts may be put off in this way. */
+    /**
+     * How long a compaction waits for late readers before it is deferred to the next one. The next constant limits the
+     * total deferral.
+     */
     private static final long CUT_WAIT_MILLIS_MAX = 10;
 
     private static final long CUT_DELAY_NANOS_MAX = TimeUnit.SECONDS.toNanos(60);
     /**
-     * For entries in whose place others come: it was a leader, which is none any more, that read them for its
-     * followers.
+     * How long a truncation waits for late readers. Those readers are replicators of a deposed leader whose entries are
+     * being overwritten.
      */
     private static final long TRUNCATION_WAIT_MILLIS_MAX = 10_000;
 
@@ -50,19 +60,21 @@ final class LateReaders {
     private long delayedSinceNanos;
     private boolean delayed;
 
-    /** @param lock the log's, shared by readers, and exclusive to whoever calls this and does not hold it */
+    /**
+     * @param lock the log's lock; the caller must not hold it while it waits for readers
+     */
     LateReaders(ReentrantReadWriteLock lock) {
         this.lock = lock;
     }
 
-    /** The calling thread has what it came for. */
+    /** Records that the calling thread has finished its read. */
     void arrived() {
         if (awaited) {
             arrived.add(Thread.currentThread().getId());
         }
     }
 
-    /** Whether the oldest entries may go now. If not they may stay: the next cut takes them along. */
+    /** Returns whether the oldest entries can be dropped now. If not, the next compaction drops them. */
     boolean mayCut() {
         if (awaitPassed(CUT_WAIT_MILLIS_MAX)) {
             delayed = false;
@@ -73,24 +85,27 @@ final class LateReaders {
             delayed = true;
             delayedSinceNanos = now;
         }
-        return now - delayedSinceNanos > CUT_DELAY_NANOS_MAX; // who hangs for so long must not fill the disk
+        return now - delayedSinceNanos > CUT_DELAY_NANOS_MAX; // a reader that hangs this long must not fill the disk
     }
 
-    /** Returns when entries may go that cannot stay. */
+    /** Waits for late readers before a truncation or reset, which cannot be deferred. Gives up after 10 seconds. */
     void awaitLast() {
         if (!awaitPassed(TRUNCATION_WAIT_MILLIS_MAX)) {
             log.warn("a reader of the log hangs, and what it reads goes");
         }
     }
 
-    /** Waits until all have passed who are on their way now; false if that takes longer than {@code millisMax}. */
+    /**
+     * Waits until all reads currently in progress have finished. Returns false if that takes longer than
+     * {@code millisMax}.
+     */
     private boolean awaitPassed(long millisMax) {
         long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millisMax);
         awaited = true;
         try {
             Set<Long> late = onTheirWay();
             while (true) {
-                late.removeAll(arrived); // since then: what these may be on their way to now, the cut leaves
+                late.removeAll(arrived); // any new read of these threads is within the new bounds
                 boolean passed = late.isEmpty() && !lock.hasQueuedThreads();
                 if (passed || System.nanoTime() > end) {
                     return passed;
@@ -104,7 +119,10 @@ final class LateReaders {
         }
     }
 
-    /** One stop for all that are looked at: on a busy host each costs as much as waking every thread that runs. */
+    /**
+     * Returns the IDs of the threads that are reading the log. Takes all stack traces in one safepoint, because on a
+     * busy host each safepoint is as costly as waking every running thread.
+     */
     private static Set<Long> onTheirWay() {
         Thread[] all = allThreads();
         long[] candidates = Stream.of(all)
@@ -113,7 +131,7 @@ final class LateReaders {
                 .toArray();
         Set<Long> found = new HashSet<>();
         for (ThreadInfo each : ManagementFactory.getThreadMXBean().getThreadInfo(candidates, FRAMES_MAX)) {
-            if (each != null && isReading(each)) { // null for one that has ended
+            if (each != null && isReading(each)) { // null if the thread has exited
                 found.add(each.getThreadId());
             }
         }

@@ -15,7 +15,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The machine's file system. Thread-safe. */
+/** The real file system. Thread-safe. */
 final class LocalDisk implements Disk {
     static final LocalDisk INSTANCE = new LocalDisk();
 
@@ -77,9 +77,9 @@ final class LocalDisk implements Disk {
     }
 
     /**
-     * A file with one channel for writing and, once it is read, another for reading. An interrupt closes a FileChannel
-     * under every thread that uses it; a reader that is interrupted must not take the log away from its writer, so
-     * reads have a channel of their own, opened again when that happens.
+     * A file with one channel for writing and a lazily opened one for reading. An interrupt closes a
+     * {@code FileChannel} for all threads, and an interrupted reader must not close the writer's channel. The read
+     * channel is reopened after an interrupt.
      */
     private static final class LocalFile implements DiskFile {
         private final Path path;
@@ -150,8 +150,8 @@ final class LocalDisk implements Disk {
 
         @Override
         public void write(ByteBuffer source, long position) throws IOException {
-            // An interrupt that is pending would close the channel at once; it waits until the write is done. One that
-            // comes during the write fails it, which stops the node: safe, and rare enough.
+            // A pending interrupt would close the channel, so it is deferred until the write is done. An interrupt
+            // during the write fails it and stops the node, which is safe and rare.
             boolean interrupted = Thread.interrupted();
             try {
                 long at = position;

@@ -1,21 +1,23 @@
 package io.quorlite.raft.log;
 
 /**
- * Sizes of the log.
+ * The size settings of the log.
  *
- * @param segmentBytes a segment file is closed once the next record would make it longer; a single record that is
- *     larger makes a larger file
- * @param preallocateBytes how far the active segment is filled with zeros ahead of its records
- * @param cacheEntriesMax how many of the newest entries are kept in memory
- * @param cacheBytesMax bytes of their data, at most; the newest entry is kept whatever its size
+ * @param segmentBytes a new segment starts when the next record would exceed this size; a single larger record makes a
+ *     larger file
+ * @param preallocateBytes how far the active segment is filled with zeros beyond its last record
+ * @param cacheEntriesMax the maximum number of newest entries cached in memory
+ * @param cacheBytesMax the maximum total size of the cached entries' data; the newest entry is cached regardless of its
+ *     size
  */
 public record LogOptions(int segmentBytes, int preallocateBytes, int cacheEntriesMax, long cacheBytesMax) {
-    /** A record of any size fits behind the largest segment without passing 2 GiB. */
+    /** Keeps a segment below 2 GiB even if a record of maximum size is appended to it. */
     private static final int SEGMENT_BYTES_MAX = 1 << 30;
 
     /**
-     * Entries in memory are few: under load they are what the collector finds alive, and more than the young generation
-     * has room for would all be moved to the old one. A follower that lags behind them is served from the page cache.
+     * The defaults. The cache is small because cached entries survive garbage collections under load, and would be
+     * promoted to the old generation if they overflowed the young one. Followers that lag further are served from the
+     * page cache.
      */
     public static final LogOptions DEFAULT = new LogOptions(64 << 20, 4 << 20, 4096, 1 << 20);
 

@@ -14,16 +14,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens a log: checks every record of every segment, finishes what a crash interrupted, and refuses what a crash cannot
- * explain. Used once, by one thread.
+ * Recovers a log at open: verifies every record, finishes operations that a crash interrupted, and rejects states that
+ * a crash cannot cause. Used once, by one thread.
  *
- * <p>A crash can leave, and this class repairs: temporary files; segments that lie wholly below the first index; a
- * truncation announced in the state and not finished; an append torn at the end of the newest segment. All else is
- * damage.
+ * <p>It repairs leftover temporary files, segments entirely below the first index, an unfinished truncation recorded in
+ * the state file, and a torn append at the end of the newest segment. Everything else is corruption.
  *
- * <p><b>The limit.</b> A damaged record at the end is told from a torn append by the synced offsets of later records
- * and by the mark behind the newest one (see {@link RecordHeader}). The mark is not forced. Where the power fails
- * before it reached the disk, and the disk later damages records of that very append, they pass for torn and are cut.
+ * <p><b>Limitation.</b> A corrupt record at the end is distinguished from a torn append by the synced offsets of later
+ * records and by the mark after the newest record (see {@link RecordHeader}). The mark is not synced. If a power
+ * failure loses the mark and the disk later corrupts records of that same append, they are treated as torn and
+ * truncated.
  */
 final class LogRecovery {
     private static final Logger log = LoggerFactory.getLogger(LogRecovery.class);
@@ -45,7 +45,7 @@ final class LogRecovery {
         this.state = state;
     }
 
-    /** What was found: oldest segment first; configurations in the order of their indexes. */
+    /** The recovered log. Segments and configurations are in index order. */
     record Recovered(LogState state, Deque<Segment> segments, TermRuns terms, List<LogEntry> configurations) {}
 
     static Recovered open(Disk disk, Path directory, LogOptions options, RecordWriter writer) throws IOException {
@@ -81,7 +81,7 @@ final class LogRecovery {
         for (String name : names) {
             segments.addLast(Segment.open(disk, directory.resolve(name), options));
         }
-        // The names may stand in memory only, as may anything else that is read here.
+        // The directory entries may exist only in the page cache, like everything else read here.
         disk.syncDirectory(directory);
         finishCuts();
         requireNewestSegment();
@@ -90,8 +90,8 @@ final class LogRecovery {
     }
 
     /**
-     * Removes the segments that a truncation, or the first index, has left behind. The order does not matter: the state
-     * says what is gone until all of it is.
+     * Deletes the segments that an interrupted truncation or compaction left. The order does not matter, because the
+     * state file keeps the bounds until all of them are deleted.
      */
     private void finishCuts() throws IOException {
         long truncateTo = state.value().truncateTo();
@@ -132,7 +132,7 @@ final class LogRecovery {
         }
         List<Segment> inOrder = List.copyOf(segments);
         for (int i = 0; i + 1 < inOrder.size(); i++) {
-            // A segment is made only when the one before it is durable to its end.
+            // A segment is created only after the previous one is completely durable.
             readTo(inOrder.get(i), inOrder.get(i + 1).firstIndex() - 1);
         }
         if (!segments.isEmpty()) {
@@ -156,7 +156,7 @@ final class LogRecovery {
     private void readNewest(Segment segment) throws IOException {
         long truncateTo = state.value().truncateTo();
         if (truncateTo != LogState.Value.NO_TRUNCATION) {
-            // What follows is half erased, and was durable before the truncation began.
+            // The rest is partly erased. Everything up to truncateTo was durable before the truncation began.
             readTo(segment, truncateTo);
             segment.eraseTail();
             segment.force();
@@ -176,10 +176,10 @@ final class LogRecovery {
                     segment.lastIndex());
         }
         if (!tail.marked() || !tail.clean()) {
-            // Remains of a torn append could one day stand where a new record ends, and be valid there.
+            // Erase the remains of a torn append: they could later follow a new record and look valid there.
             segment.eraseTail();
-            // Nothing proves that the last append is durable. A process whose sync failed leaves pages that look clean
-            // and are not on the disk, and a sync alone would not write them.
+            // Nothing proves that the last append is durable. A failed sync leaves pages that look clean but are not on
+            // disk, and another sync alone would not write them.
             segment.rewriteFrom(lastAppend);
         }
         segment.force();
@@ -187,8 +187,8 @@ final class LogRecovery {
     }
 
     /**
-     * Takes valid records into {@code segment} as far as they go; returns where the append that wrote the last one
-     * began.
+     * Adds records to {@code segment} up to the first invalid one or {@code lastIndex}. Returns the offset at which the
+     * append of the last added record began.
      */
     private int readRecords(Segment segment, SegmentScanner scanner, long lastIndex) throws IOException {
         int lastAppend = segment.end();
@@ -214,7 +214,9 @@ final class LogRecovery {
         return lastAppend;
     }
 
-    /** The state names what is there now. Last, so that everything above is done again if a crash comes before. */
+    /**
+     * Updates the state file to match the segments. Runs last, so that a crash before it repeats the whole recovery.
+     */
     private void settle() throws IOException {
         LogState.Value found = state.value();
         long newest = segments.isEmpty() ? 0 : segments.getLast().firstIndex();

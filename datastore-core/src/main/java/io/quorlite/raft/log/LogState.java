@@ -7,20 +7,22 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /**
- * What is known of the log apart from its segments: the {@link SlotFile} called {@code state}. Written by one thread.
+ * The log's metadata, stored in the {@link SlotFile} named {@code state}. Written by one thread.
  *
- * <p>It exists before the first segment does, names the newest segment, so that a lost one is noticed, and announces
- * each truncation before any byte of the truncated entries changes, so that one which a crash interrupts is finished at
- * the next open and never looks like damage.
+ * <p>The file is created before the first segment, and names the newest segment so that its loss is detected. Each
+ * truncation is recorded in it before any entry is erased, so an interrupted truncation is finished at the next open
+ * and never looks like corruption.
  */
 final class LogState implements Closeable {
     private static final String NAME = "state";
     private static final long MAGIC = 0x514c4c4f47535420L; // "QLLOGST "
 
     /**
-     * @param firstIndex the first index of the log; what segments hold below it is gone
-     * @param newestSegment the first index of the newest segment; 0 for none
-     * @param truncateTo a truncation under way: entries above it are gone; -1 for none
+     * The content of the state file.
+     *
+     * @param firstIndex the first index of the log; records below it are ignored
+     * @param newestSegment the first index of the newest segment; 0 if there is none
+     * @param truncateTo the last index kept by a truncation in progress; -1 if there is none
      */
     record Value(long firstIndex, long newestSegment, long truncateTo) {
         static final long NO_TRUNCATION = -1;
@@ -69,7 +71,7 @@ final class LogState implements Closeable {
         return value;
     }
 
-    /** Durable on return. */
+    /** Replaces the state. It is durable when this method returns. */
     void write(long firstIndex, long newestSegment, long truncateTo) throws IOException {
         Value next = new Value(firstIndex, newestSegment, truncateTo);
         file.write(next.encode());

@@ -17,12 +17,12 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This machine's files as they are, with all changes kept in memory and forgotten: opening a log repairs it, and who
- * only wants to look must not leave a trace. For one thread.
+ * A copy-on-write view of the real file system that keeps all changes in memory. Opening a log repairs it, and
+ * inspection tools must not modify the files. Not thread-safe.
  */
 public final class ReadOnlyDisk implements Disk {
     private static final int PAGE_BYTES = 1 << 16;
-    private static final byte[] ZEROS = new byte[PAGE_BYTES]; // most of what is written is this; never changed
+    private static final byte[] ZEROS = new byte[PAGE_BYTES]; // shared, because most writes are zeros; never modified
 
     private final Map<Path, Contents> changed = new HashMap<>();
     private final Set<Path> deleted = new HashSet<>();
@@ -91,7 +91,7 @@ public final class ReadOnlyDisk implements Disk {
     @Override
     public void syncDirectory(Path directory) {}
 
-    /** The pages that were written, over the file below. */
+    /** A file as an overlay of written pages on the real file. */
     private static final class Contents implements DiskFile {
         private final @Nullable Path base;
         private final long baseBytes;
@@ -132,7 +132,7 @@ public final class ReadOnlyDisk implements Disk {
             if (base != null && position < baseBytes) {
                 try (FileChannel channel = FileChannel.open(base, StandardOpenOption.READ)) {
                     while (part.hasRemaining() && channel.read(part, position + part.position()) >= 0) {
-                        // a part of it at a time
+                        // Read until the buffer is full or the file ends.
                     }
                 }
             }

@@ -5,28 +5,28 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The head of a record in a segment file.
+ * The header of a record in a segment file.
  *
  * <pre>
- *  0 CRC-32C of all that follows, padding included, xor the segment's salt (4)
- *  4 payload length, without padding (4)
- *  8 magic "QR" (2) | 10 kind (1) | 11 entry type (1)
- * 12 flags: which parts the payload has (4)
- * 16 index (8)
- * 24 term (8)
- * 32 synced offset (4) | 36 zero (4)
- * 40 payload, padded with zeros to a multiple of 8
+ *  0  CRC-32C of the rest of the record, including padding, xor the segment's salt (4)
+ *  4  payload length, without padding (4)
+ *  8  magic "QR" (2) | 10 kind (1) | 11 entry type (1)
+ * 12  flags: which parts the payload has (4)
+ * 16  index (8)
+ * 24  term (8)
+ * 32  synced offset (4) | 36 zero (4)
+ * 40  payload, padded with zeros to a multiple of 8
  * </pre>
  *
- * <p>The <b>synced offset</b> is the offset in this file before which everything had been forced to the disk when this
- * record was written. It is the same for all records of one append. It is what tells a torn append from damage: a
- * record that is invalid although a later record names a greater synced offset had been acknowledged, and no crash
- * explains that.
+ * <p>The <b>synced offset</b> is the offset up to which the file had been synced when this record was written.
+ * All records of one append have the same value. It distinguishes a torn append from corruption: if a later
+ * record's synced offset is past an invalid record, that record had been acknowledged, so a crash cannot have
+ * torn it.
  *
- * <p>A <b>mark</b> is a record without payload, written behind the newest entry after that was forced, and overwritten
- * by the next append. It carries the index and term of that entry and its own offset as synced offset, so that damage
- * to the newest entries shows, too. It is not forced on its own (only at close): it costs a write into a page that is
- * written next anyway, and where a loss of power takes it, only the proof is lost.
+ * <p>A <b>mark</b> is a record without payload. It is written after the newest entry once that entry is synced,
+ * and the next append overwrites it. It holds that entry's index and term, and its own offset as the synced
+ * offset, so that corruption of the newest entries is detected too. A mark is synced only at close. It costs one
+ * write to a page that the next append writes anyway, and a power failure loses only this evidence, no data.
  *
  * @param kind {@link #ENTRY} or {@link #MARK}
  */
@@ -39,7 +39,7 @@ record RecordHeader(
     private static final short MAGIC = 0x5152;
     private static final int ALL_FLAGS = 0x1f;
 
-    /** The bytes a record with such a payload takes. */
+    /** Returns the size of a record with the given payload length, including header and padding. */
     static long recordBytes(long payloadLength) {
         return BYTES + ((payloadLength + 7) & ~7L);
     }
@@ -60,7 +60,7 @@ record RecordHeader(
         target.putInt(syncedOffset).putInt(0);
     }
 
-    /** Reads what may be a header; null if it cannot be one. The checksum is still to be compared. */
+    /** Parses a header, or returns null if its fields are implausible. Does not verify the checksum. */
     static @Nullable RecordHeader parse(ByteBuffer source, int at) {
         if (source.getShort(at + 8) != MAGIC || source.getInt(at + 36) != 0) {
             return null;

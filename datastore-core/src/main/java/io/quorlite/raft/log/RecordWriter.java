@@ -6,8 +6,8 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * Gathers the records of an append in one buffer and writes them with as few writes as that allows: one, up to 1 MiB.
- * The buffer is kept for the next append, and grows with the longest one. Not thread-safe.
+ * Buffers the records of an append, so that up to 1 MiB needs only one write. The buffer is reused and grows as needed.
+ * Not thread-safe.
  */
 final class RecordWriter {
     private static final int BUFFER_BYTES_MAX = 1 << 20;
@@ -22,7 +22,7 @@ final class RecordWriter {
         return RecordHeader.recordBytes((long) EntryCodec.encodeLists(entry).length + EntryCodec.dataBytes(entry));
     }
 
-    /** Writes {@code entries} at {@code offset}; nothing is forced. */
+    /** Writes {@code entries} at {@code offset} without syncing. */
     void write(DiskFile file, int offset, int salt, Iterable<LogEntry> entries) throws IOException {
         buffer.clear();
         long at = offset;
@@ -73,8 +73,8 @@ final class RecordWriter {
     }
 
     /**
-     * Adds {@code bytes} to the buffer, which goes to the file whenever it is full; {@code at} is where the bytes
-     * belong.
+     * Adds {@code bytes}, which belong at file offset {@code at}, and flushes the buffer whenever it is full. Returns
+     * the offset after them.
      */
     private long put(DiskFile file, long at, ByteBuffer bytes) throws IOException {
         long next = at;

@@ -13,19 +13,22 @@ import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
 /**
- * One file of the log: a {@link SegmentHeader}, then records without gap, then at most one mark, then zeros.
+ * One file of the log: a {@link SegmentHeader}, contiguous records, at most one mark, and then zeros.
  *
- * <p>What is known of the records (offsets, end) is guarded by the log's lock; writes come from one thread at a time.
- * Zeros ahead of the records are written by another thread: it works behind {@link #allocated}, the writer before it,
- * and whoever moves that border holds {@link #allocation}.
+ * <p>The log's lock guards the record offsets and the end. Only one thread appends at a time. A second thread
+ * preallocates zeros: it writes only after the offset {@link #allocated}, and the appender only before it. Moving that
+ * offset requires the {@link #allocation} lock.
  */
 final class Segment implements Closeable {
     private static final String SUFFIX = ".segment";
     private static final int NAME_DIGITS = 20;
     private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(256 << 10).asReadOnlyBuffer();
-    /** What a new file has at once, in the foreground; the rest follows behind the first append. */
+    /**
+     * The bytes preallocated synchronously for a new file. The rest is preallocated in the background after the first
+     * append.
+     */
     private static final int FIRST_ALLOCATION_BYTES = 256 << 10;
-    /** Zeros are forced in such pieces: the writer's own force waits in the disk's queue behind one of them. */
+    /** The bytes of zeros per sync. Kept small, because the appender's sync may have to wait for one such chunk. */
     private static final int EXTENSION_BYTES = 512 << 10;
 
     private final Disk disk;
@@ -37,7 +40,7 @@ final class Segment implements Closeable {
     private int[] offsets = new int[64];
     private int count;
     private int end = SegmentHeader.BYTES;
-    /** No byte at or behind it is other than zero. */
+    /** All bytes from this offset on are zero. */
     private long writtenEnd;
 
     private final Object allocation = new Object();
@@ -63,7 +66,7 @@ final class Segment implements Closeable {
         return String.format("%0" + NAME_DIGITS + "d%s", firstIndex, SUFFIX);
     }
 
-    /** Makes an empty segment. It gets its name only when its header is durable. */
+    /** Creates an empty segment. The file gets its final name only after its header is durable. */
     static Segment create(Disk disk, Path directory, SegmentHeader header, LogOptions options) throws IOException {
         Path path = directory.resolve(nameOf(header.firstIndex()));
         Path temporary = path.resolveSibling(path.getFileName() + ".tmp");
@@ -80,7 +83,7 @@ final class Segment implements Closeable {
         return segment;
     }
 
-    /** Opens a segment that exists; its records are still to be found. */
+    /** Opens an existing segment without scanning its records. */
     static Segment open(Disk disk, Path path, LogOptions options) throws IOException {
         DiskFile file = disk.open(path);
         try {
@@ -99,7 +102,7 @@ final class Segment implements Closeable {
         return header.firstIndex();
     }
 
-    /** The last index, or one less than the first of an empty segment. */
+    /** Returns the last index, or the first index minus 1 if the segment is empty. */
     long lastIndex() {
         return header.firstIndex() + count - 1;
     }
@@ -120,15 +123,15 @@ final class Segment implements Closeable {
         return count == 0;
     }
 
-    /** Whether {@code bytes} more bytes of records fit. */
+    /** Returns whether {@code bytes} more bytes of records and a mark fit in the segment. */
     boolean fits(long bytes) {
         return end + bytes + RecordHeader.BYTES <= options.segmentBytes();
     }
 
     /**
-     * Writes and forces {@code entries}. They are not part of the segment until {@link #adopt}.
+     * Writes and syncs {@code entries}. Readers see them only after {@link #adopt}.
      *
-     * @return how long forcing them took, in nanoseconds
+     * @return the duration of the sync in nanoseconds
      */
     long append(RecordWriter writer, List<LogEntry> entries, long bytes) throws IOException {
         allocate(Math.addExact(Math.toIntExact(end + bytes), RecordHeader.BYTES));
@@ -139,7 +142,7 @@ final class Segment implements Closeable {
         return System.nanoTime() - writtenNanos;
     }
 
-    /** Takes a record of {@code bytes} bytes at the end into the segment. */
+    /** Registers the next record, which is already in the file and is {@code bytes} long. */
     void adopt(long bytes) {
         if (count == offsets.length) {
             offsets = Arrays.copyOf(offsets, count * 2);
@@ -149,7 +152,9 @@ final class Segment implements Closeable {
         end = Math.toIntExact(end + bytes);
     }
 
-    /** Notes on the disk, without forcing it, that all records up to here are durable, which they must be. */
+    /**
+     * Writes a mark stating that all records so far are durable, which the caller must ensure. Does not sync the mark.
+     */
     void mark(RecordWriter writer, long term) throws IOException {
         writtenEnd = Math.max(writtenEnd, (long) end + RecordHeader.BYTES);
         writer.writeMark(file, end, header.salt(), lastIndex(), term);
@@ -159,7 +164,7 @@ final class Segment implements Closeable {
         file.force();
     }
 
-    /** Forgets the entries above {@code lastIndexKept}, in memory only. */
+    /** Drops the entries after {@code lastIndexKept}, in memory only. */
     void cutBehind(long lastIndexKept) {
         int kept = (int) (lastIndexKept - firstIndex() + 1);
         if (kept < count) {
@@ -168,13 +173,16 @@ final class Segment implements Closeable {
         }
     }
 
-    /** Overwrites all that is behind the last record with zeros. Durable after the next {@link #force}. */
+    /** Overwrites everything after the last record with zeros. Durable after the next {@link #force}. */
     void eraseTail() throws IOException {
         writeZeros(file, end, writtenEnd);
         writtenEnd = end;
     }
 
-    /** Writes the records from {@code offset} on to the disk again as they were read. */
+    /**
+     * Reads the records from {@code offset} on and writes them back unchanged, so that the next sync writes them to
+     * disk.
+     */
     void rewriteFrom(int offset) throws IOException {
         ByteBuffer chunk = ByteBuffer.allocate(Math.min(1 << 20, end - offset));
         for (int at = offset; at < end; at += chunk.limit()) {
@@ -184,7 +192,7 @@ final class Segment implements Closeable {
         }
     }
 
-    /** Reads an entry back and checks it. */
+    /** Reads an entry from the file and verifies its checksum. */
     LogEntry read(long index) throws IOException {
         int slot = (int) (index - firstIndex());
         int start = offsets[slot];
@@ -205,7 +213,10 @@ final class Segment implements Closeable {
         return record.crc() == ((int) crc.getValue() ^ header.salt());
     }
 
-    /** Makes sure that the file is {@code needed} bytes long or will be once the writer has filled it up to there. */
+    /**
+     * Extends the allocated region to at least {@code needed} bytes. Only the part after {@code needed} is zeroed,
+     * because the append fills the rest.
+     */
     private void allocate(long needed) throws IOException {
         if (needed <= allocated) {
             return;
@@ -217,7 +228,7 @@ final class Segment implements Closeable {
         }
     }
 
-    /** Has zeros written ahead on {@code executor} if the records have come near to the end of the file. */
+    /** Preallocates more zeros on {@code executor} if the records are close to the end of the file. */
     void allocateAhead(Executor executor, Consumer<Throwable> onFailure) {
         boolean enough = allocated - end >= options.preallocateBytes() / 2 || allocated >= options.segmentBytes();
         if (!enough && !extending) {
@@ -279,7 +290,7 @@ final class Segment implements Closeable {
         }
     }
 
-    /** Closes and removes the file. Durable after the directory was synced. */
+    /** Closes and deletes the file. The deletion is durable after the directory has been synced. */
     void delete() throws IOException {
         close();
         disk.delete(path);

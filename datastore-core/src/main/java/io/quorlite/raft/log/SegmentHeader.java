@@ -7,15 +7,15 @@ import java.nio.file.Path;
 import java.util.zip.CRC32C;
 
 /**
- * The head of a segment file.
+ * The header of a segment file.
  *
  * <pre>
- * 0 magic "QLSEGMNT" (8) | 8 version (4) | 12 salt (4) | 16 first index (8) | 24 zeros
+ *  0 magic "QLSEGMNT" (8) | 8 version (4) | 12 salt (4) | 16 first index (8) | 24 zeros
  * 60 CRC-32C of bytes 0 to 59 (4)
  * </pre>
  *
- * <p>The salt is drawn for each file and goes into the checksum of each record, so that no bytes of another file, and
- * none that a client chose, pass for a record of this one.
+ * <p>The salt is random for each file and is mixed into each record's checksum, so that neither bytes from
+ * another file nor bytes chosen by a client can be mistaken for a record.
  */
 record SegmentHeader(long firstIndex, int salt) {
     static final int BYTES = 64;
@@ -32,7 +32,8 @@ record SegmentHeader(long firstIndex, int salt) {
     }
 
     /**
-     * Reads the header of {@code path}; segments get their names only when their headers are durable, so none is torn.
+     * Reads the header of {@code path}. An invalid header is corruption, never a torn write, because a segment gets its
+     * name only after its header is durable.
      */
     static SegmentHeader read(Path path, DiskFile file) throws IOException {
         ByteBuffer header = ByteBuffer.allocate(BYTES);

@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a segment file from front to back and tells which of its bytes are records. Not thread-safe. */
+/** Scans a segment file sequentially for valid records. Not thread-safe. */
 final class SegmentScanner {
     private static final int WINDOW_BYTES = 256 << 10;
 
@@ -22,7 +22,7 @@ final class SegmentScanner {
         this.salt = salt;
     }
 
-    /** The header of the valid record at {@code offset}, or null where there is none. */
+    /** Returns the header of the record at {@code offset}, or null if there is no valid record. */
     @Nullable RecordHeader record(long offset) throws IOException {
         if (offset + RecordHeader.BYTES > size) {
             return null;
@@ -34,7 +34,7 @@ final class SegmentScanner {
         return header.crc() == (crc(offset + 4, offset + header.recordBytes()) ^ salt) ? header : null;
     }
 
-    /** The payload of a record that {@link #record} found. */
+    /** Returns the payload of a record that {@link #record} found. */
     ByteBuffer payload(long offset, RecordHeader record) throws IOException {
         ByteBuffer payload = ByteBuffer.allocate(record.payloadLength());
         file.read(payload, offset + RecordHeader.BYTES);
@@ -52,21 +52,21 @@ final class SegmentScanner {
     }
 
     /**
-     * What follows the last valid record.
+     * The content of a segment after its last valid record.
      *
-     * @param marked a mark there says that everything before it is durable
-     * @param clean there is nothing but zeros, apart from that mark
-     * @param proof the offset of a later record which proves that more records than that were durable once; -1 for none
+     * @param marked whether a mark confirms that all preceding records are durable
+     * @param clean whether the rest is all zeros, apart from that mark
+     * @param proof the offset of a later record that proves that the invalid record was once durable; -1 if there is
+     *     none
      */
     record Tail(boolean marked, boolean clean, long proof) {}
 
     /**
-     * Looks at all that follows {@code end}, where the first invalid record starts.
+     * Examines the file from {@code end}, the offset of the first invalid record.
      *
-     * <p>A valid record found there whose synced offset is at most {@code end} belongs to the same append as the
-     * invalid one: pages of one write reach the disk in any order, so a crash may leave a later record of it and not an
-     * earlier one, and nobody was told of either. A greater synced offset proves that what stood at {@code end} had
-     * been forced.
+     * <p>A later valid record whose synced offset is at most {@code end} belongs to the same, unacknowledged append.
+     * The pages of one write reach the disk in any order, so a crash can keep a later record and lose an earlier one. A
+     * greater synced offset proves that the record at {@code end} had been synced.
      */
     Tail tail(long end, long lastIndex) throws IOException {
         RecordHeader first = record(end);
@@ -91,8 +91,8 @@ final class SegmentScanner {
     }
 
     /**
-     * Whether the eight bytes from {@code offset} are zero: checksum and length, of which a record has at least the
-     * one.
+     * Returns whether the eight bytes at {@code offset} are zero. In a record they hold the checksum and length, which
+     * are not both zero.
      */
     private boolean isZero(long offset) throws IOException {
         int length = (int) Math.min(Long.BYTES, size - offset);
@@ -108,7 +108,7 @@ final class SegmentScanner {
         return true;
     }
 
-    /** Moves the window, if need be, so that it has these bytes of the file, and returns where. */
+    /** Loads the given file range into the window if needed, and returns its position in the window. */
     private int locate(long offset, int length) throws IOException {
         if (offset < windowAt || offset + length > windowAt + window.limit()) {
             window.clear();

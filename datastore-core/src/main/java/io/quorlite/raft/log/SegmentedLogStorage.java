@@ -28,25 +28,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The log as append-only segment files in one directory. An append is written at once and forced once; it returns when
- * its entries are durable. Offsets and terms of all entries and the newest entries themselves are in memory.
+ * The Raft log, stored as append-only segment files in one directory. An append is one write and one sync, and returns
+ * when its entries are durable. The offsets and terms of all entries, and the newest entries, are kept in memory.
  *
- * <p>Thread-safe: one thread changes the log at a time, any number read it meanwhile. The write to the disk happens
- * outside the lock that readers take, so they never wait for it.
+ * <p>Thread-safe: one thread changes the log at a time, while any number read it. Disk writes happen outside the
+ * readers' lock, so readers never wait for them.
  *
- * <p>The first I/O error, or the first call that breaks the log's order, stops the log for good: it goes to the
- * callback given at {@link #open}, every later change is refused, and nothing is tried again.
+ * <p>The first I/O error or out-of-order call stops the log permanently. The error goes to the callback given to
+ * {@link #open}, all later changes are rejected, and nothing is retried.
  *
- * <p><b>Order on the disk.</b> {@link LogState} announces a truncation before any byte changes and is cleared last; in
- * between a crash is harmless, because the next open does all of it again. A segment gets its name when its header is
- * durable, and records only when the segment before it is durable to its end.
+ * <p><b>Write order.</b> A truncation is recorded in {@link LogState} before any byte changes, and cleared last. A
+ * crash in between is harmless, because the next open repeats the truncation. A segment gets its name after its header
+ * is durable, and gets records only after the previous segment is completely durable.
  */
 public final class SegmentedLogStorage implements LogStorage {
     private static final Logger log = LoggerFactory.getLogger(SegmentedLogStorage.class);
     private static final long IDLE_THREAD_SECONDS = 10;
 
     private static final long SYNC_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(1);
-    private static final int SYNC_BOUNDS = 14; // the last is 8 s
+    private static final int SYNC_BOUNDS = 14; // the largest histogram bound is 8 s
 
     private final Disk disk;
     private final Path directory;
@@ -58,9 +58,12 @@ public final class SegmentedLogStorage implements LogStorage {
     private final LogState state;
     private final Histogram syncs = Histogram.doubling(SYNC_NANOS_MIN, SYNC_BOUNDS);
 
-    /** Held by whoever changes the log, for as long as that takes. */
+    /** Held for the whole duration of any change to the log. */
     private final Object changing = new Object();
-    /** Guards what readers see. Only changed by the holder of {@link #changing}, who may read it without this lock. */
+    /**
+     * Guards the state that readers see. Only the holder of {@link #changing} modifies that state, and may read it
+     * without this lock.
+     */
     private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock();
 
     private final Deque<Segment> segments;
@@ -73,7 +76,7 @@ public final class SegmentedLogStorage implements LogStorage {
 
     private final Object failing = new Object();
     private volatile @Nullable Throwable failure;
-    /** What {@link #init} hands to the engine. */
+    /** The configuration entries found at open, which {@link #init} passes to SOFAJRaft. */
     private final List<LogEntry> recoveredConfigurations;
 
     private SegmentedLogStorage(
@@ -102,26 +105,27 @@ public final class SegmentedLogStorage implements LogStorage {
                 segments.isEmpty() ? firstIndex - 1 : segments.getLast().lastIndex();
     }
 
-    /** Opens the log on this machine's file system; zeros ahead of the records are written by a thread of its own. */
+    /** Opens the log on the real file system, with a background thread for preallocation. */
     public static SegmentedLogStorage open(Path directory, LogOptions options, Consumer<Throwable> onFailure)
             throws IOException {
         return open(Disk.local(), directory, options, onFailure);
     }
 
-    /** The same on another disk. */
+    /** Opens the log on {@code disk}, with a background thread for preallocation. */
     public static SegmentedLogStorage open(Disk disk, Path directory, LogOptions options, Consumer<Throwable> onFailure)
             throws IOException {
         return open(disk, directory, options, preallocationThread(), new SecureRandom()::nextInt, onFailure);
     }
 
     /**
-     * Opens the log, or makes an empty one. Every record is checked before this returns.
+     * Opens the log, or creates an empty one. Verifies every record before it returns.
      *
-     * @param directory the log's own; it may hold a {@link VoteStore} as well, nothing else
-     * @param preallocator runs the writing of zeros ahead; {@code Runnable::run} makes the log single-threaded
-     * @param salts a random number for each segment made
-     * @param onFailure hears of the first failure, from the thread that met it, maybe with locks held; must not block
-     * @throws io.quorlite.replication.CorruptLogException if the log is damaged in a way that a crash does not explain
+     * @param directory exclusive to the log, except that it may also hold a {@link VoteStore}
+     * @param preallocator runs the preallocation; {@code Runnable::run} makes the log single-threaded
+     * @param salts supplies a random number for each new segment
+     * @param onFailure called with the first failure, on the failing thread and possibly with locks held; must not
+     *     block
+     * @throws io.quorlite.replication.CorruptLogException if the log is corrupt in a way that a crash cannot cause
      */
     public static SegmentedLogStorage open(
             Disk disk,
@@ -143,7 +147,7 @@ public final class SegmentedLogStorage implements LogStorage {
                 });
     }
 
-    /** Hands the configurations found in the log to the engine. */
+    /** Passes the configurations found in the log to SOFAJRaft. */
     @Override
     public boolean init(LogStorageOptions engineOptions) {
         synchronized (changing) {
@@ -159,9 +163,7 @@ public final class SegmentedLogStorage implements LogStorage {
         }
     }
 
-    /**
-     * The newest configuration in the log, as it was opened and not handed to the engine yet; null where there is none.
-     */
+    /** Returns the newest configuration found at open. Returns null if there is none, or after {@link #init}. */
     public @Nullable ConfigurationEntry recoveredConfiguration() {
         synchronized (changing) {
             int count = recoveredConfigurations.size();
@@ -179,7 +181,7 @@ public final class SegmentedLogStorage implements LogStorage {
         return configuration;
     }
 
-    /** The first index; one more than the last of an empty log. */
+    /** Returns the first index. For an empty log it is the last index plus 1. */
     @Override
     public long getFirstLogIndex() {
         lock.readLock().lock();
@@ -190,12 +192,12 @@ public final class SegmentedLogStorage implements LogStorage {
         }
     }
 
-    /** How long appended entries took to reach the disk. */
+    /** Returns the latency histogram of the syncs of appended entries. */
     public Durations syncs() {
         return syncs;
     }
 
-    /** The last index; one less than the first of an empty log. */
+    /** Returns the last index. For an empty log it is the first index minus 1. */
     @Override
     public long getLastLogIndex() {
         lock.readLock().lock();
@@ -206,9 +208,9 @@ public final class SegmentedLogStorage implements LogStorage {
         }
     }
 
-    /** The term of the entry, from memory; 0 if the log does not have it. */
+    /** Returns the term of an entry from memory, or 0 if the entry is not in the log. */
     @Override
-    @Deprecated // by the engine, which asks for the entry instead; ours is cheap
+    @Deprecated // deprecated by SOFAJRaft in favour of getEntry, but cheap here
     public long getTerm(long index) {
         lock.readLock().lock();
         try {
@@ -220,8 +222,8 @@ public final class SegmentedLogStorage implements LogStorage {
     }
 
     /**
-     * The entry, for the caller to keep; its data is shared and must not be written to. Null if the log does not have
-     * it, and after a failed read, which stops the log.
+     * Returns an entry that the caller may keep; its data is shared and must not be modified. Returns null if the entry
+     * is not in the log, or if reading fails, which stops the log.
      */
     @Override
     public @Nullable LogEntry getEntry(long index) {
@@ -264,8 +266,8 @@ public final class SegmentedLogStorage implements LogStorage {
     }
 
     /**
-     * Appends {@code entries}, which must follow the last one. Returns their number when all are durable, and 0 when
-     * anything failed; some of them may then be durable all the same.
+     * Appends {@code entries}, which must directly follow the last entry. Returns their number once all are durable, or
+     * 0 on any failure, in which case some may be durable anyway.
      */
     @Override
     public int appendEntries(@Nullable List<LogEntry> entries) {
@@ -296,9 +298,7 @@ public final class SegmentedLogStorage implements LogStorage {
         }
     }
 
-    /**
-     * Appends as many entries as the active segment takes, and at least one; the next segment is made only after that.
-     */
+    /** Appends as many entries as fit in the active segment, and at least one. Returns their number. */
     private int appendToOneSegment(List<LogEntry> entries) throws IOException {
         long bytes = RecordWriter.recordBytes(entries.get(0));
         Segment active = activeSegmentFor(bytes);
@@ -351,8 +351,8 @@ public final class SegmentedLogStorage implements LogStorage {
     }
 
     /**
-     * Drops the entries before {@code firstIndexKept}, which then is the first index, also of a log that ends before
-     * it. While somebody may be on the way to one of them all stay, until the next call.
+     * Drops the entries before {@code firstIndexKept}, which becomes the first index even if the log ends before it. If
+     * a reader may be about to read one of them, the compaction is deferred to the next call.
      */
     @Override
     public boolean truncatePrefix(long firstIndexKept) {
@@ -384,7 +384,7 @@ public final class SegmentedLogStorage implements LogStorage {
         delete(dropped);
     }
 
-    /** Drops the entries behind {@code lastIndexKept}. On return no crash brings them back. */
+    /** Durably drops the entries after {@code lastIndexKept}. */
     @Override
     public boolean truncateSuffix(long lastIndexKept) {
         synchronized (changing) {
@@ -405,7 +405,7 @@ public final class SegmentedLogStorage implements LogStorage {
     private void cutBehind(long lastIndexKept) throws IOException {
         readers.awaitLast();
         Segment kept = segmentOf(lastIndexKept);
-        // 1. Announced: from here on a crash finishes the truncation.
+        // 1. Record the truncation. From here on, recovery finishes it after a crash.
         state.write(firstIndex, kept.firstIndex(), lastIndexKept);
         List<Segment> dropped = new ArrayList<>();
         lock.writeLock().lock();
@@ -420,16 +420,16 @@ public final class SegmentedLogStorage implements LogStorage {
         } finally {
             lock.writeLock().unlock();
         }
-        // 2. Later segments and the bytes behind the cut are gone for good ...
+        // 2. Durably delete the later segments and erase the bytes after the last kept entry.
         delete(dropped);
         kept.eraseTail();
         kept.force();
-        // 3. ... before the announcement is withdrawn, after which an append may come.
+        // 3. Only then clear the recorded truncation, after which appends may follow.
         state.write(firstIndex, kept.firstIndex());
         kept.mark(writer, terms.last());
     }
 
-    /** Drops everything; the next entry is the one at {@code nextIndex}. */
+    /** Drops all entries. The next appended entry must have the index {@code nextIndex}. */
     @Override
     public boolean reset(long nextIndex) {
         if (nextIndex <= 0) {
@@ -442,7 +442,7 @@ public final class SegmentedLogStorage implements LogStorage {
 
     private void makeEmpty(long nextIndex) throws IOException {
         readers.awaitLast();
-        // The order is that of cutBehind: announced, done, withdrawn.
+        // The same order as for a truncation: record it, perform it, clear it.
         state.write(nextIndex, 0, nextIndex - 1);
         List<Segment> dropped;
         lock.writeLock().lock();
@@ -469,7 +469,7 @@ public final class SegmentedLogStorage implements LogStorage {
         }
     }
 
-    /** Marks the end of the log durably and closes the files. */
+    /** Writes and syncs a mark at the end of the log, and closes the files. */
     @Override
     public void shutdown() {
         synchronized (changing) {
@@ -518,7 +518,7 @@ public final class SegmentedLogStorage implements LogStorage {
         } catch (IOException | RuntimeException | Error e) {
             fail(e);
         }
-        // Writing ahead may have failed meanwhile.
+        // The background preallocation may have failed meanwhile.
         return failure == null;
     }
 
@@ -529,7 +529,8 @@ public final class SegmentedLogStorage implements LogStorage {
             }
             failure = cause;
         }
-        log.error("the log in {} failed and stops: {}", directory, cause.toString()); // the callback has the rest
+        // the callback reports the details
+        log.error("the log in {} failed and stops: {}", directory, cause.toString());
         onFailure.accept(cause);
     }
 }

@@ -8,22 +8,21 @@ import java.nio.file.Path;
 import java.util.zip.CRC32C;
 
 /**
- * A small value that is replaced durably: two slots, written in turn, each with a sequence number and a checksum. Not
- * thread-safe.
+ * A small value that is replaced durably, using two alternating slots with a sequence number and a checksum
+ * each. Not thread-safe.
  *
  * <pre>
- * slot 0 at 0, slot 1 at 4096, the value of sequence n in slot n mod 2; a slot (512 bytes, one sector):
- *   0 magic (8) | 8 version (4) | 12 payload length (4) | 16 sequence (8) | 24 payload, zeros
- *   500 CRC-32C of bytes 0 to 499 (4) | 504 end mark (8), a mixture of the sequence
+ * Slot 0 is at offset 0 and slot 1 at 4096. Sequence n goes to slot n mod 2. A slot is one 512-byte sector:
+ *     0 magic (8) | 8 version (4) | 12 payload length (4) | 16 sequence (8) | 24 payload, zeros
+ *   500 CRC-32C of bytes 0 to 499 (4) | 504 end mark (8), a hash of the sequence
  * </pre>
  *
- * <p><b>Torn or damaged.</b> A slot that fails its checksum is either a write that a crash tore, which nobody was told
- * of, or the newest value, damaged later. To fall back to the older value is right in the first case and forgets a vote
- * in the second. The end mark tells them apart: it is the last of the slot to be written, so while it is still that of
- * the value two before, the write never ended. In every other case the file is refused. The mixture differs in about
- * half its bits from one sequence to the next, so that no flipped bit makes one end mark of another. A slot whose
- * checksum is right counts whatever its end mark says: its value is whole, and to keep a vote that nobody was told of
- * is always right.
+ * <p><b>Torn or corrupt.</b> A slot with a wrong checksum is either an unacknowledged write torn by a crash, or
+ * the newest value, corrupted later. Falling back to the older value is correct in the first case, but forgets a
+ * vote in the second. The end mark distinguishes them: it is written last, so if it still belongs to the slot's
+ * previous value, the write never finished. In every other case the file is rejected. Consecutive end marks
+ * differ in about half their bits, so a bit flip cannot turn one into another. A slot with a valid checksum is
+ * accepted regardless of its end mark, because its value is complete and keeping an unacknowledged vote is safe.
  */
 final class SlotFile implements Closeable {
     static final int PAYLOAD_BYTES_MAX = 476;
@@ -48,7 +47,7 @@ final class SlotFile implements Closeable {
         this.magic = magic;
     }
 
-    /** Opens the file {@code name}, or makes it with {@code initial} as its value where it does not exist. */
+    /** Opens the file {@code name}, or creates it with the value {@code initial} if it does not exist. */
     static SlotFile open(Disk disk, Path directory, String name, long magic, byte[] initial) throws IOException {
         Path path = directory.resolve(name);
         if (!disk.exists(path)) {
@@ -66,8 +65,8 @@ final class SlotFile implements Closeable {
     }
 
     /**
-     * The file appears under its name only when it is whole, with both slots filled: a short one, or one with a slot of
-     * zeros, is damage, never a crash.
+     * Creates the file with both slots filled, and only then gives it its name. A short file or a zeroed slot therefore
+     * means corruption, never a crash.
      */
     private static void create(Disk disk, Path path, long magic, byte[] initial) throws IOException {
         Path temporary = path.resolveSibling(path.getFileName() + ".tmp");
@@ -86,7 +85,7 @@ final class SlotFile implements Closeable {
         return payload.clone();
     }
 
-    /** Replaces the value: one write. On return it is durable; after an exception the file must not be used again. */
+    /** Durably replaces the value with one write. After an exception the file must not be used again. */
     void write(byte[] value) throws IOException {
         put(sequence + 1, value);
         sequence++;
@@ -119,14 +118,13 @@ final class SlotFile implements Closeable {
         } else {
             throw new CorruptLogException(path + " is damaged: no slot has a valid checksum");
         }
-        // The slot may have come from a page cache that a failed sync left behind: the disk gets it again before it
-        // counts.
+        // The slot may exist only in the page cache after a failed sync, so write it again before trusting it.
         put(sequence, payload);
     }
 
     private void takeBesideTorn(ByteBuffer valid, ByteBuffer other) throws IOException {
         take(valid);
-        // The other slot of sequence 1 holds 2, which was there from the start.
+        // If the valid slot has sequence 1, the other held 2 since the file was created, so it cannot be torn.
         if (sequence == 1 || other.getLong(END_MARK_AT) != endMark(sequence - 1)) {
             throw new CorruptLogException(path
                     + " is damaged: a slot was written to its end, but its checksum is wrong (the other has sequence "
@@ -146,7 +144,7 @@ final class SlotFile implements Closeable {
         return slot.rewind();
     }
 
-    /** The sequence of a slot, or 0 if the slot is not valid. */
+    /** Returns the sequence number of a slot, or 0 if the slot is invalid. */
     private long sequenceOf(ByteBuffer slot, int number) throws IOException {
         long found = slot.getLong(16);
         if (slot.getInt(CRC_AT) != crc(slot) || slot.getLong(0) != magic) {

@@ -3,8 +3,8 @@ package io.quorlite.raft.log;
 import java.util.Arrays;
 
 /**
- * The terms of all entries of the log as runs: terms only grow, so the log has few of them. Not thread-safe; the log's
- * lock guards it.
+ * The run-length encoded terms of all log entries. Terms never decrease, so there are few runs. Not thread-safe;
+ * guarded by the log's lock.
  */
 final class TermRuns {
     private long[] starts = new long[16];
@@ -24,13 +24,13 @@ final class TermRuns {
         count++;
     }
 
-    /** The term of the entry at {@code index}, which must be one of the log. */
+    /** Returns the term of the entry at {@code index}, which must be in the log. */
     long at(long index) {
         int found = Arrays.binarySearch(starts, 0, count, index);
         return terms[found >= 0 ? found : -found - 2];
     }
 
-    /** The newest term, or 0 for an empty log. */
+    /** Returns the newest term, or 0 for an empty log. */
     long last() {
         return count == 0 ? 0 : terms[count - 1];
     }

@@ -19,14 +19,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The current term and the vote given in it, in a {@link SlotFile} called {@code vote}. A setter that returns true has
- * made its value durable by one write. Thread-safe.
+ * Stores the current term and the vote in a {@link SlotFile} named {@code vote}. A setter that returns true has made
+ * its value durable with one write. Thread-safe.
  *
- * <p>It also guards Raft's rule of one vote in a term: a term that goes back, or a vote that changes within its term,
- * is refused and stops the node, whatever the engine had in mind.
+ * <p>It also enforces Raft's rule of one vote per term, independently of SOFAJRaft: a decreasing term, or a changed
+ * vote within a term, is rejected and stops the node.
  *
- * <p>After an I/O error or a broken rule every later setter returns false; the callback given at {@link #open} hears of
- * the first one.
+ * <p>After an I/O error or a violation, all setters return false. The first failure goes to the callback given to
+ * {@link #open}.
  */
 public final class VoteStore implements RaftMetaStorage {
     private static final Logger log = LoggerFactory.getLogger(VoteStore.class);
@@ -54,16 +54,16 @@ public final class VoteStore implements RaftMetaStorage {
         this.votedFor = decodePeer(payload);
     }
 
-    /** Opens the store of this machine's file system. */
+    /** Opens the store on the real file system. */
     public static VoteStore open(Path directory, Consumer<Throwable> onFailure) throws IOException {
         return open(Disk.local(), directory, onFailure);
     }
 
     /**
-     * Opens the vote file in {@code directory}, or makes both: term 0, no vote.
+     * Opens the vote file in {@code directory}, or creates the directory and the file with term 0 and no vote.
      *
-     * @param onFailure hears of the first failure, from the thread that met it; must not block
-     * @throws CorruptLogException if the file is damaged: the member may have voted and must not vote again
+     * @param onFailure called with the first failure, on the failing thread; must not block
+     * @throws CorruptLogException if the file is corrupt; the member may have voted and must not vote again
      */
     public static VoteStore open(Disk disk, Path directory, Consumer<Throwable> onFailure) throws IOException {
         disk.createDirectories(directory);
@@ -83,7 +83,7 @@ public final class VoteStore implements RaftMetaStorage {
         return !failed && !closed;
     }
 
-    /** Does not wait for a term that is being written. */
+    /** Returns the last durable term, without waiting for a write in progress. */
     @Override
     public long getTerm() {
         return term;
@@ -137,7 +137,7 @@ public final class VoteStore implements RaftMetaStorage {
 
     private void fail(Throwable cause) {
         failed = true;
-        log.error("cannot save term and vote in {}: {}", path, cause.toString()); // the callback has the rest
+        log.error("cannot save term and vote in {}: {}", path, cause.toString()); // the callback reports the details
         onFailure.accept(cause);
         if (node != null) {
             node.onError(new RaftException(ErrorType.ERROR_TYPE_META, RaftError.EIO, "cannot save term and vote"));

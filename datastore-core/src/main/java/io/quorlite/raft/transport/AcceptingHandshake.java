@@ -11,22 +11,25 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** The accepting side of a new connection: checks the hello before anything else is looked at, and answers it. */
-@SuppressWarnings("FutureReturnValueIgnored") // what fails on a channel shows as the end of the channel
+/** The server side of the peer handshake. Validates the hello before reading anything else, and responds to it. */
+@SuppressWarnings("FutureReturnValueIgnored") // a failed channel operation closes the channel
 final class AcceptingHandshake extends ByteToMessageDecoder {
     private static final int SHOWN_BYTES = 8;
 
-    /** What becomes of an accepted connection; called on the event loop, one of the methods, once. */
+    /**
+     * Receives the outcome of a handshake on the event loop. Exactly one of {@code established} and {@code refused} is
+     * called.
+     */
     interface Owner {
-        /** Makes the connection for a member whose hello is in order; it is in the pipeline when this returns. */
+        /** Creates the connection for a member whose hello is valid. The handshake then adds it to the pipeline. */
         PeerConnection create(ChannelHandlerContext ctx, long fromMemberId);
 
         void established(PeerConnection connection);
 
         /**
-         * The connection is being closed.
+         * Called when the connection is rejected and is being closed.
          *
-         * @param reason what to log, null where there is nothing to say
+         * @param reason the message to log; null to log nothing
          */
         void refused(ChannelHandlerContext ctx, @Nullable String reason);
     }
@@ -74,11 +77,12 @@ final class AcceptingHandshake extends ByteToMessageDecoder {
         int status = Hello.REFUSED;
         PeerTls tls = config.tls();
         if (problem == null && admission.removed(hello.fromMemberId())) {
-            // Before its certificate is looked at: that will be revoked, and it should learn why nobody talks to it.
+            // Checked before the certificate, which will have been revoked, so that the member learns why it is
+            // rejected.
             problem = "member " + MemberIds.text(hello.fromMemberId()) + " was removed from the cluster";
             status = Hello.REMOVED;
         } else if (problem == null && tls != null) {
-            // Before a byte of what follows is read.
+            // Check the certificate before reading any data after the hello.
             problem = tls.refusal(PeerTls.certificate(ctx.pipeline()), hello.fromMemberId());
         }
         ByteBuf reply = ctx.alloc().ioBuffer();
@@ -92,7 +96,7 @@ final class AcceptingHandshake extends ByteToMessageDecoder {
         if (problem == null) {
             over = true;
             PeerConnection connection = owner.create(ctx, hello.fromMemberId());
-            // The answer is on its way before the connection can write anything.
+            // Queue the response before the connection can write any frame.
             ctx.writeAndFlush(reply);
             ctx.pipeline().replace(this, "connection", connection);
             owner.established(connection);
@@ -134,14 +138,15 @@ final class AcceptingHandshake extends ByteToMessageDecoder {
     public void channelInactive(ChannelHandlerContext ctx) throws Exception {
         super.channelInactive(ctx);
         if (!over) {
-            refuse(ctx, null); // a probe that only looks whether the port is open
+            refuse(ctx, null); // a probe that only checks whether the port is open
         }
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         if (!over) {
-            refuse(ctx, PeerTls.isGivenUp(cause) ? null : PeerTls.describe(cause)); // who dialed says why
+            // if the dialer aborted, it logs the reason itself
+            refuse(ctx, PeerTls.isGivenUp(cause) ? null : PeerTls.describe(cause));
         }
     }
 }

@@ -6,8 +6,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where members are reached, by id. Thread-safe. A changed address is used from the next attempt to connect on; a
- * connection that stands is left alone.
+ * Maps member IDs to peer addresses. Thread-safe. A changed address applies from the next connection attempt;
+ * established connections are unaffected.
  */
 public final class AddressBook {
     private final Map<Long, PeerAddress> addresses = new ConcurrentHashMap<>();

@@ -1,13 +1,13 @@
 package io.quorlite.raft.transport;
 
-/** Whom a member lets connect, beside what the hello and the certificate say. Thread-safe; must not block. */
+/** Decides which members may connect, in addition to the hello and certificate checks. Thread-safe; must not block. */
 @FunctionalInterface
 public interface Admission {
-    /** Everybody who knows the cluster's id. */
+    /** Admits every member that knows the cluster ID. */
     Admission ALL = memberId -> false;
 
     /**
-     * Whether the member was removed from the group, for good. False for one that is not known here: it may be about to
+     * Returns whether the member was permanently removed. Returns false for an unknown member, which may be about to
      * join.
      */
     boolean removed(long memberId);

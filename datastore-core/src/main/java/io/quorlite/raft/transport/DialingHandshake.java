@@ -11,11 +11,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * The dialing side of a new connection: says hello, checks the answer, then gives its place in the pipeline to the
- * connection. Waiting for the answer is also what shows that the peer accepted our certificate, which TLS 1.3 does not
- * tell.
+ * The client side of the peer handshake. Sends the hello, validates the response, and replaces itself in the pipeline
+ * with the connection. The response also confirms that the peer accepted our certificate, which TLS 1.3 does not
+ * report.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // what fails on a channel shows as the end of the channel
+@SuppressWarnings("FutureReturnValueIgnored") // a failed channel operation closes the channel
 final class DialingHandshake extends ByteToMessageDecoder {
     private final PeerTransportConfig config;
     private final long toMemberId;
@@ -89,7 +89,10 @@ final class DialingHandshake extends ByteToMessageDecoder {
         }
     }
 
-    /** Only who is certainly the one we asked, and means us, can tell us that we were removed. */
+    /**
+     * Converts a rejection to an exception. A removal is trusted only if the hello comes from the dialed member of this
+     * cluster and is addressed to us.
+     */
     private HandshakeException refusal(Hello hello, String reason) {
         boolean fromPeer = hello.clusterId() == config.clusterId()
                 && hello.fromMemberId() == toMemberId

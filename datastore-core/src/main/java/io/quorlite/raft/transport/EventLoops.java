@@ -15,8 +15,7 @@ import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 
 /**
- * Event loops and the channels that go with them: native epoll where it is present, NIO elsewhere; and the memory for
- * what they carry.
+ * The transport's event loops, channel types and buffer pool. Uses native epoll if it is available, and NIO otherwise.
  */
 record EventLoops(
         EventLoopGroup group,

@@ -3,20 +3,21 @@ package io.quorlite.raft.transport;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBufAllocator;
 
-/** The layout of a frame; the picture is in the package's description. */
+/** The constants and header encoding of a frame. The package description shows the layout. */
 final class Frame {
     static final int LENGTH_BYTES = 4;
     static final int HEADER_BYTES = LENGTH_BYTES + 1 + 1 + 8;
 
-    /** An answer; the request id is that of its request. */
+    /** The flag of a response, which carries the ID of its request. */
     static final int REPLY = 1;
 
     /**
-     * With {@link #REPLY}: the payload is a byte that says why (a {@code FAILURE_} constant) and a message in UTF-8.
+     * Combined with {@link #REPLY}, the flag of an error response. The payload is a {@code FAILURE_} byte and a UTF-8
+     * message.
      */
     static final int FAILURE = 2;
 
-    /** A request that wants no answer. */
+    /** The flag of a request that expects no response. */
     static final int ONE_WAY = 4;
 
     static final int FAILURE_UNHANDLED = 1;
@@ -25,7 +26,10 @@ final class Frame {
 
     private Frame() {}
 
-    /** A buffer for a whole frame with its header written; the payload of exactly {@code payloadBytes} is to follow. */
+    /**
+     * Allocates a buffer for a whole frame and writes the header. The caller must append exactly {@code payloadBytes}
+     * bytes.
+     */
     static ByteBuf allocate(ByteBufAllocator allocator, int kind, int flags, long requestId, int payloadBytes) {
         ByteBuf buffer = allocator.ioBuffer(HEADER_BYTES + payloadBytes, HEADER_BYTES + payloadBytes);
         buffer.writeInt(HEADER_BYTES - LENGTH_BYTES + payloadBytes);

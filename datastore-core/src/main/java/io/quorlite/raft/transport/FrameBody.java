@@ -3,14 +3,14 @@ package io.quorlite.raft.transport;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
 
-/** A payload that writes itself into a frame, in the thread that sends it. */
+/** A payload that serialises itself into a frame, on the sending thread. */
 public interface FrameBody {
     int bytes();
 
     /** Writes exactly {@link #bytes()} bytes. */
     void write(ByteBuf out);
 
-    /** Why a request has no other answer: a {@code FAILURE_} constant of {@link Frame}, and words for a person. */
+    /** Creates the payload of an error response from a {@code FAILURE_} constant of {@link Frame} and a message. */
     static FrameBody failure(int failure, String message) {
         byte[] text = message.getBytes(StandardCharsets.UTF_8);
         byte[] payload = new byte[1 + text.length];

@@ -2,7 +2,7 @@ package io.quorlite.raft.transport;
 
 import java.io.IOException;
 
-/** A connection that was made but is not to be used: the peer refused us, or is not the member it should be. */
+/** Thrown if a handshake fails because the peer rejected us or is not the expected member. */
 class HandshakeException extends IOException {
     private static final long serialVersionUID = 1;
 

@@ -3,10 +3,10 @@ package io.quorlite.raft.transport;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 
 /**
- * The first message in each direction of a connection. Its fixed part has the same layout in all protocol versions to
- * come.
+ * The first message in each direction of a connection. Its fixed part must keep this layout in all future protocol
+ * versions.
  *
- * @param status 0 for welcome; only the accepting side refuses, and says so apart to a member that was removed
+ * @param status {@link #WELCOME}, {@link #REFUSED} or {@link #REMOVED}; only the accepting side sends the last two
  */
 record Hello(int version, int status, long clusterId, long fromMemberId, long toMemberId) {
     static final int BYTES = 32;
@@ -22,13 +22,13 @@ record Hello(int version, int status, long clusterId, long fromMemberId, long to
         out.writeLong(clusterId).writeLong(fromMemberId).writeLong(toMemberId);
     }
 
-    /** Reads a hello whose magic was checked before. */
+    /** Reads a hello whose magic number has already been checked. */
     static Hello read(ByteBuf in) {
         in.skipBytes(Integer.BYTES);
         return new Hello(in.readUnsignedShort(), in.readUnsignedShort(), in.readLong(), in.readLong(), in.readLong());
     }
 
-    /** Whether what has arrived so far can still become a hello. */
+    /** Returns whether the bytes received so far match the start of the magic number. */
     static boolean mayBegin(ByteBuf in) {
         int bytes = Math.min(in.readableBytes(), Integer.BYTES);
         for (int i = 0; i < bytes; i++) {

@@ -21,12 +21,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The port members connect to and the connections they have made. Thread-safe. */
-@SuppressWarnings("FutureReturnValueIgnored") // what fails on a channel shows as the end of the channel
+/** The peer listener and the inbound connections of other members. Thread-safe. */
+@SuppressWarnings("FutureReturnValueIgnored") // a failed channel operation closes the channel
 final class InboundPeers implements AcceptingHandshake.Owner, PeerConnection.Owner {
     private static final Logger LOG = LoggerFactory.getLogger(InboundPeers.class);
 
-    /** Connections that may be before their hello at one time; more than that is no peer's doing. */
+    /** The maximum number of connections with an unfinished handshake. Real peers never need more. */
     private static final int STRANGERS_MAX = 64;
 
     private static final int BACKLOG = 128;
@@ -103,7 +103,7 @@ final class InboundPeers implements AcceptingHandshake.Owner, PeerConnection.Own
             accepted = true;
         } finally {
             if (!accepted) {
-                strangers.decrementAndGet(); // Netty closes the channel and logs why
+                strangers.decrementAndGet(); // Netty closes the channel and logs the cause
             }
         }
     }
@@ -119,8 +119,8 @@ final class InboundPeers implements AcceptingHandshake.Owner, PeerConnection.Own
         long memberId = connection.memberId();
         PeerConnection before = connections.put(memberId, connection);
         if (before != null) {
-            // A member uses one connection. The older one is dead, or its requests are about to be sent again on this
-            // one.
+            // A member uses one connection at a time. The older one is dead, or its requests are about to be resent on
+            // this one.
             before.close("a newer connection of the same member took its place");
         }
         events.tell(listener -> listener.arrived(memberId));
@@ -138,7 +138,10 @@ final class InboundPeers implements AcceptingHandshake.Owner, PeerConnection.Own
         }
     }
 
-    /** Who is refused comes again and again, and it is one line all the same, unless it shows other bytes each time. */
+    /**
+     * Returns whether this rejection has not been logged yet for this host. A rejected client keeps reconnecting, and
+     * should cause only one log line per reason.
+     */
     private boolean isNews(ChannelHandlerContext ctx, String reason) {
         String host = ctx.channel().remoteAddress() instanceof InetSocketAddress address
                 ? address.getAddress().getHostAddress()
@@ -161,10 +164,10 @@ final class InboundPeers implements AcceptingHandshake.Owner, PeerConnection.Own
 
     @Override
     public boolean kept() {
-        return true; // the dialing side decides what it needs
+        return true; // the dialing side decides when to close an idle connection
     }
 
-    /** Closes the connection a member has made to us, if there is one. */
+    /** Closes the inbound connection of a member, if there is one. */
     void disconnect(long memberId, String reason) {
         PeerConnection connection = connections.get(memberId);
         if (connection != null) {

@@ -2,7 +2,7 @@ package io.quorlite.raft.transport;
 
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** A request of a peer and the way back to it. */
+/** A request from a peer, with the means to respond to it. */
 public final class InboundRequest implements PeerReply {
     private final PeerConnection connection;
     private final int kind;
@@ -20,7 +20,7 @@ public final class InboundRequest implements PeerReply {
         return connection.memberId();
     }
 
-    /** Ends the connection that it came on. */
+    /** Closes the connection on which the request arrived. */
     public void disconnect(String reason) {
         connection.close(reason);
     }
@@ -39,12 +39,12 @@ public final class InboundRequest implements PeerReply {
         fail(Frame.FAILURE_FAILED, message);
     }
 
-    /** Says that the request was not handled and will not be, so that its caller may send it again. */
+    /** Rejects the request as overloaded. It was not handled, so the caller may safely retry. */
     public void refuseOverloaded() {
         fail(Frame.FAILURE_OVERLOADED, "overloaded");
     }
 
-    /** The same, as nobody here knows what it asks. */
+    /** Rejects the request because no handler is registered for its kind. */
     public void refuseUnhandled() {
         fail(Frame.FAILURE_UNHANDLED, "requests of kind " + kind + " are not handled here");
     }

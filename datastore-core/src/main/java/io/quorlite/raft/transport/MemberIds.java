@@ -1,8 +1,8 @@
 package io.quorlite.raft.transport;
 
 /**
- * Member ids as text: {@code m} and sixteen hexadecimal digits. The engine names a peer by this text in place of an
- * address, so that identity never depends on where a member is reached.
+ * Formats member IDs as {@code m} plus sixteen hexadecimal digits. SOFAJRaft uses this text instead of an address to
+ * identify a peer, so identity does not depend on the address.
  */
 public final class MemberIds {
     private static final int TEXT_LENGTH = 17;
@@ -15,9 +15,9 @@ public final class MemberIds {
     }
 
     /**
-     * Reads what {@link #text} writes.
+     * Parses the format of {@link #text}.
      *
-     * @throws IllegalArgumentException if {@code text} is something else
+     * @throws IllegalArgumentException if {@code text} is malformed
      */
     public static long parse(String text) {
         if (text.length() != TEXT_LENGTH || text.charAt(0) != 'm') {

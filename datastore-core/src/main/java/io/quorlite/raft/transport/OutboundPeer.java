@@ -21,17 +21,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Our side of the connection to one member: dials, waits a little after a failure, dials again. Its state belongs to
- * one event loop; the fields other threads look at are volatile.
+ * The outbound connection to one member, which is redialed with a backoff after a failure. Its state is confined to one
+ * event loop; fields that other threads read are volatile.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // what fails on a channel shows as the end of the channel
+@SuppressWarnings("FutureReturnValueIgnored") // a failed channel operation closes the channel
 final class OutboundPeer implements PeerConnection.Owner {
     private static final Logger LOG = LoggerFactory.getLogger(OutboundPeer.class);
 
-    /** A connection that lived longer than this was a good one: after its loss we dial again at once. */
+    /** A connection that lasted longer than this is considered stable, and its loss resets the reconnect backoff. */
     private static final long STABLE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    /** After so many connections that did not last, their coming and going is not told any more until one does. */
+    /**
+     * After this many short-lived connections, connects and disconnects are no longer logged until a connection is
+     * stable.
+     */
     private static final int SHORT_LIVES_TOLD = 5;
 
     private enum State {
@@ -87,7 +90,7 @@ final class OutboundPeer implements PeerConnection.Owner {
         this.delayMillis = config.reconnectDelayMinMillis();
     }
 
-    /** The connection that stands, null while there is none. Any thread. */
+    /** Returns the established connection, or null if there is none. May be called from any thread. */
     @Nullable PeerConnection connection() {
         return connection;
     }
@@ -97,7 +100,7 @@ final class OutboundPeer implements PeerConnection.Owner {
         return kept;
     }
 
-    /** Keeps the connection up from now on, or lets it go when nobody uses it. Any thread. */
+    /** Sets whether the connection is kept open permanently or closed when idle. May be called from any thread. */
     void keep(boolean keep) {
         kept = keep;
         if (keep) {
@@ -105,7 +108,10 @@ final class OutboundPeer implements PeerConnection.Owner {
         }
     }
 
-    /** Starts to connect, unless that is under way or a failure is not long ago. Any thread; cheap. */
+    /**
+     * Starts connecting, unless the peer is connected, being dialed or in backoff. Cheap; may be called from any
+     * thread.
+     */
     void wake() {
         if (state == State.IDLE && wakeScheduled.compareAndSet(false, true)) {
             execute(() -> {
@@ -117,7 +123,7 @@ final class OutboundPeer implements PeerConnection.Owner {
         }
     }
 
-    /** Any thread. */
+    /** Closes the connection permanently. May be called from any thread. */
     void close() {
         execute(() -> {
             state = State.CLOSED;
@@ -257,7 +263,7 @@ final class OutboundPeer implements PeerConnection.Owner {
     @Override
     public void closed(PeerConnection gone, String reason) {
         if (connection != gone) {
-            return; // it was closed before it was taken into use
+            return; // the connection closed before it was put into use
         }
         connection = null;
         events.tell(listener -> listener.disconnected(memberId));

@@ -1,24 +1,23 @@
 /**
- * How members talk to each other: length-prefixed frames over TCP on the Netty that grpc-netty-shaded brings.
+ * The peer transport: length-prefixed frames over TCP, using the Netty in grpc-netty-shaded.
  *
- * <p>{@link io.quorlite.raft.transport.PeerTransport} carries bytes and knows no consensus engine, whose requests are
- * some kinds among others. Members are named by their ids; where an id can be reached is the
- * {@link io.quorlite.raft.transport.AddressBook}'s matter, so a member may move without becoming another one.
+ * <p>{@link io.quorlite.raft.transport.PeerTransport} carries opaque bytes and does not depend on the Raft
+ * library, whose RPCs are just some of the request kinds. Members are addressed by ID, and
+ * {@link io.quorlite.raft.transport.AddressBook} maps IDs to addresses, so a member can change its address.
  *
- * <p>Each member dials one connection to each other member and asks on it; answers come back on the same connection. A
- * connection begins with a hello in both directions:
+ * <p>Each member dials one connection to each other member, and sends its requests and receives their responses
+ * on it. A connection starts with a hello in each direction:
  *
  * <pre>
- *   hello   magic "QLRP" (4) | version (2) | status (2) | cluster id (8) | from member (8) | to member (8)
- *   refusal the same with status != 0, then length (2) | reason in UTF-8, then the connection is closed
+ *  hello      magic "QLRP" (4) | version (2) | status (2) | cluster id (8) | from member (8) | to member (8)
+ *  rejection  a hello with status != 0 | length (2) | reason in UTF-8; the connection is then closed
  * </pre>
  *
- * <p>where status 2 tells a member that it was removed from the cluster. Under TLS both sides look at the other's
- * certificate once more when they know from the hello which member it should be. The connection goes on with frames,
- * big-endian like everything here:
+ * <p>Status 2 tells a member that it was removed from the cluster. With TLS, each side checks the peer's
+ * certificate again once the hello has identified the member. Frames follow. All numbers are big-endian.
  *
  * <pre>
- *   frame   length of what follows (4) | kind (1) | flags (1) | request id (8) | payload
+ *  frame      length of the rest (4) | kind (1) | flags (1) | request id (8) | payload
  * </pre>
  */
 @NullMarked
