@@ -7,14 +7,16 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the cluster keeps of a member beside its address, in the system record {@link #recordName}. Text, a line {@code name=value} for each; lines
- * that a version does not know are left out.
+ * The cluster's metadata about a member, stored in the system record {@link #recordName} as {@code name=value} lines.
+ * Unknown lines are ignored. Immutable.
  *
- * @param label of a member without a vote: standby or spare
- * @param wish what an operator pinned it to, null for whatever the plan wants
- * @param joining whether it has not reached its first role yet
- * @param draining whether an operator wants it to have neither vote nor leadership
- * @param stopping whether it is being stopped in order, which ends at its next start
+ * @param failureDomain the member's failure domain, such as a rack or zone; empty if unknown
+ * @param weight of two candidates for a role, the one with the lower weight is preferred
+ * @param label the member's role while it is not a voter: standby or spare
+ * @param wish the role that an operator pinned; null if the planner decides
+ * @param joining whether the member has not yet been assigned its first role
+ * @param draining whether an operator wants the member to be neither a voter nor the leader
+ * @param stopping whether the member is shutting down gracefully; cleared at its next start
  */
 public record MemberAttributes(
         String failureDomain,
@@ -32,29 +34,29 @@ public record MemberAttributes(
 
     public static final String RECORD_PREFIX = "member/";
 
-    /** Of a member that nobody has said anything about. */
+    /** The default attributes of a member that has no record. */
     public static final MemberAttributes NONE = new MemberAttributes("", 0, Role.SPARE, null, false, false, false);
 
     public static String recordName(long memberId) {
         return RECORD_PREFIX + String.format(Locale.ROOT, "%016x", memberId);
     }
 
-    /** The same of a member that has arrived and, without a vote, is a {@code newLabel}. */
+    /** Returns a copy with the non-voter role {@code newLabel} and {@code joining} cleared. */
     public MemberAttributes labelled(Role newLabel) {
         return new MemberAttributes(failureDomain, weight, newLabel, wish, false, draining, stopping);
     }
 
-    /** The same of a member that is being stopped, or not. */
+    /** Returns a copy with {@code stopping} set to {@code now}. */
     public MemberAttributes stopping(boolean now) {
         return new MemberAttributes(failureDomain, weight, label, wish, joining, draining, now);
     }
 
-    /** The same of a member that has neither vote nor leadership, or may have them again. */
+    /** Returns a copy with {@code draining} set to {@code now}. */
     public MemberAttributes draining(boolean now) {
         return new MemberAttributes(failureDomain, weight, label, wish, joining, now, stopping);
     }
 
-    /** The same with another wish of an operator, or none. */
+    /** Returns a copy with the pinned role {@code newWish}; null removes the pin. */
     public MemberAttributes wishing(@Nullable Role newWish) {
         return new MemberAttributes(failureDomain, weight, label, newWish, joining, draining, stopping);
     }
@@ -63,7 +65,7 @@ public record MemberAttributes(
         return new MemberAttributes(failureDomain, newWeight, label, wish, joining, draining, stopping);
     }
 
-    /** The same of a member that fails together with others. */
+    /** Returns a copy with the failure domain {@code newDomain}. */
     public MemberAttributes in(String newDomain) {
         return new MemberAttributes(newDomain, weight, label, wish, joining, draining, stopping);
     }
@@ -75,7 +77,11 @@ public record MemberAttributes(
         return Bytes.utf8(text);
     }
 
-    /** @throws IllegalArgumentException if this is not what {@link #encode} makes */
+    /**
+     * Parses the output of {@link #encode}.
+     *
+     * @throws IllegalArgumentException if {@code value} is malformed
+     */
     public static MemberAttributes decode(Bytes value) {
         TreeMap<String, String> fields = new TreeMap<>();
         String text = new String(value.unsafeArray(), StandardCharsets.UTF_8);

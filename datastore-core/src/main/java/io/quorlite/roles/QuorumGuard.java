@@ -7,24 +7,27 @@ import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 
 /**
- * Says whether a member may go without taking the quorum along: whether a majority of the voters that remain is online and caught up. Pure.
+ * Checks whether a member can be removed, demoted or stopped without losing the quorum. Enough of the remaining voters
+ * must be online and caught up to form a majority. Does no I/O.
  */
 public final class QuorumGuard {
-    /** What is to be done to a member. */
+    /** The operation on a member that is checked. */
     public enum Action {
-        /** It leaves the group. */
+        /** The member is removed from the cluster. */
         REMOVE("removing", false),
-        /** It loses its vote. */
+        /** The member is demoted from voter to non-voter. */
         DEMOTE("demoting", false),
-        /** It goes away for a while and is a voter all the time. */
+        /** The member is stopped temporarily and remains a voter. */
         STOP("stopping", true),
-        /** Nobody talks to it any more, and it counts as a voter until it is removed. */
+        /** The other members reject the member's connections, but it counts as a voter until it is removed. */
         SHUT_OUT("shutting out", true);
 
         private final String verb;
         private final boolean counted;
 
-        /** @param counted whether it is still one of those that a majority is made of */
+        /**
+         * @param counted whether the member still counts toward the quorum size afterwards
+         */
         Action(String verb, boolean counted) {
             this.verb = verb;
             this.counted = counted;
@@ -40,10 +43,11 @@ public final class QuorumGuard {
     }
 
     /**
-     * Why that may not be done to the member, in a sentence for a person that names a safe way; empty if it may be. Not
-     * asked: whether it leads. An only member may be stopped.
+     * Returns an operator message that explains why the action is unsafe and suggests a safe alternative, or empty if
+     * the action is allowed. Does not check whether the member is the leader. The member of a single-node cluster may
+     * be stopped.
      *
-     * @param names of the members, by id
+     * @param names maps member IDs to names
      */
     public static Optional<String> refusal(
             Action action, long memberId, List<RoleMember> members, LongFunction<String> names) {
@@ -106,7 +110,7 @@ public final class QuorumGuard {
                 wayBack(voters));
     }
 
-    /** The beginning of a sentence that "or" goes on with. */
+    /** Returns advice for regaining the quorum, as the start of a sentence that the caller continues with "or". */
     private String wayBack(List<RoleMember> voters) {
         String offline = named(voters.stream().filter(m -> !m.online()).toList());
         String lagging =

@@ -1,11 +1,11 @@
 package io.quorlite.roles;
 
-/** A member's part in the cluster. To the engine a standby and a spare are both learners. */
+/** A member's role in the cluster. In Raft terms, standbys and spares are both learners. */
 public enum Role {
-    /** Votes. */
+    /** A member that votes and counts toward the quorum. */
     VOTER,
-    /** Replicates without a vote, first in line for one. */
+    /** A learner that is preferred for promotion to voter. */
     STANDBY,
-    /** Replicates without a vote, after all standbys. */
+    /** A learner that is promoted only after comparable standbys. */
     SPARE
 }

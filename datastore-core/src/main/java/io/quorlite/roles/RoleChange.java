@@ -1,8 +1,9 @@
 package io.quorlite.roles;
 
 /**
- * The next step of a plan. A newcomer that gets the role it has already has arrived: what changes is that it joins no more.
+ * The next role change that the planner wants. Assigning a joining member its current role only clears its joining
+ * state.
  *
- * @param reason for the log and for people
+ * @param reason an explanation for logs and operators
  */
 public record RoleChange(long memberId, Role role, String reason) {}

@@ -3,17 +3,17 @@ package io.quorlite.roles;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the plan knows of a member.
+ * The planner's input for one member.
  *
- * @param role what it is now
- * @param wish what an operator pinned it to, null for whatever the plan wants
- * @param leader whether it leads
- * @param online whether the leader has heard of it lately
- * @param caughtUp whether it lags so little that a vote of its would not hold the others up
- * @param joining whether it has not reached its first role yet
- * @param draining whether it is to give up vote and leadership as soon as that is safe
- * @param failureDomain what fails together with it, empty for unknown
- * @param weight of two candidates the one with the lower weight is preferred
+ * @param role the current role
+ * @param wish the role that an operator pinned; null if the planner decides
+ * @param leader whether the member is the leader
+ * @param online whether the member has recently responded to the leader
+ * @param caughtUp whether its lag is small enough that it would not delay commits as a voter
+ * @param joining whether it has not yet been assigned its first role
+ * @param draining whether it should give up its vote and leadership as soon as that is safe
+ * @param failureDomain its failure domain, such as a rack or zone; empty if unknown
+ * @param weight of two candidates, the one with the lower weight is preferred
  */
 public record RoleMember(
         long id,

@@ -10,25 +10,25 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which member gets which role next. After the algorithm of go-dqlite's {@code app/roles.go}, with other answers where that one
- * is weak:
+ * Chooses the next role change. Based on go-dqlite's {@code app/roles.go}, with these differences:
  *
  * <ul>
- *   <li><b>Safe steps.</b> Nothing is changed unless a majority of voters is online and caught up, and no change takes that
- *       majority away. A voter's successor gets its vote before the voter loses it.
- *   <li><b>Offline voters</b> without a successor keep their vote: that is the honest state. They lose it when one appears.
- *   <li><b>Even numbers.</b> Four voters tolerate no more failures than three and cost more, so the number is odd wherever there is a
- *       choice. Two members are the exception: both vote. One failure stops writes then, but each acknowledged write is on two disks,
- *       where a lone voter with a copy that trails behind would lose some with its disk; and the third member makes it three
- *       with one step.
- *   <li><b>Stability.</b> A voter that merely lags keeps its vote, and no better candidate displaces a voter but for the sake of
- *       failure domains or an operator's wish, so that plans come to rest.
+ *   <li><b>Safe steps.</b> Nothing changes unless a majority of voters is online and caught up, and no change breaks
+ *       that majority. A replacement is promoted before the old voter is demoted.
+ *   <li><b>Offline voters</b> remain voters until a replacement is available, so the reported state stays accurate.
+ *   <li><b>Odd numbers.</b> Four voters tolerate no more failures than three and cost more, so the number is odd if
+ *       there is a choice. The exception is a two-member cluster, in which both vote. One failure then stops writes,
+ *       but every acknowledged write is on two disks, whereas a sole voter with a lagging learner would lose writes
+ *       with its disk. A third member then needs only one step.
+ *   <li><b>Stability.</b> A voter that only lags is not demoted. A better candidate displaces a voter only to balance
+ *       failure domains or to follow an operator's pin, so that plans converge.
  * </ul>
  *
- * <p>Members of an unknown failure domain count as being in one together. Pure, and the same for the same members in any order.
+ * <p>All members with an unknown failure domain count as one domain. The result is deterministic and independent of the
+ * members' order.
  */
 public final class RolePlanner {
-    /** More voters than this are never made, not for the time of a replacement either. */
+    /** The maximum number of voters, which is not exceeded even during a replacement. */
     public static final int VOTERS_MAX = 7;
 
     private static final Comparator<RoleMember> LIGHTEST_FIRST =
@@ -37,9 +37,9 @@ public final class RolePlanner {
     private final RoleTargets targets;
     private final List<RoleMember> members;
     private final List<RoleMember> voters;
-    /** Voters that are to stay: online, and nobody wants them to go. */
+    /** The voters that should stay: online, not draining, and not pinned to another role. */
     private final List<RoleMember> fitVoters;
-    /** Who may get a vote. */
+    /** The non-voters that are eligible for promotion. */
     private final List<RoleMember> candidates;
 
     private final int votersWanted;
@@ -56,19 +56,19 @@ public final class RolePlanner {
         this.fitVotersByDomain = byDomain(fitVoters);
     }
 
-    /** The next change, empty if all is as it should be, or as good as it can be made now. */
+    /** Returns the next role change, or empty if the roles are optimal or cannot be improved now. */
     public static Optional<RoleChange> next(List<RoleMember> members, RoleTargets targets) {
         RolePlanner plan = new RolePlanner(members, targets);
         if (!hasHealthyMajority(plan.voters)) {
-            return Optional.empty(); // nothing would be committed, or the next failure would be the last
+            return Optional.empty(); // a change could not commit, or one more failure would lose the quorum
         }
         RoleChange change = plan.changeOfVoters();
         return Optional.ofNullable(change != null ? change : plan.changeOfLearners());
     }
 
     /**
-     * To whom leadership is to go where the leader should not lead: it is draining, or an operator wants it to have another role, which
-     * it can get only when it leads no more. Empty if it may lead on, or nobody else can.
+     * Returns the target of a leadership transfer if the leader is draining, or is pinned to a non-voter role that it
+     * can take only as a follower. Returns empty if the leader may stay or no other voter is suitable.
      */
     public static OptionalLong successor(List<RoleMember> members) {
         Optional<RoleMember> leader =
@@ -118,7 +118,7 @@ public final class RolePlanner {
                 : promote(best, unfit, fitVoters.size() + " of " + votersWanted + " wanted voters are at hand");
     }
 
-    /** What is unfit goes first. */
+    /** Demotes a surplus voter, starting with those that are offline, draining or pinned to another role. */
     private @Nullable RoleChange demoteTooMany() {
         RoleChange unfit = demoteUnfit(m -> true);
         if (unfit != null) {
@@ -147,7 +147,10 @@ public final class RolePlanner {
                 : promote(wished, dispensable, "an operator wants it to vote");
     }
 
-    /** The candidate votes first, then there is one too many where the domain is crowded most. Each such pair evens them out. */
+    /**
+     * Promotes a candidate if that evens out the failure domains. A later step then demotes the surplus voter in the
+     * most crowded domain.
+     */
     private @Nullable RoleChange promoteForDomains() {
         RoleMember best = bestCandidate();
         RoleMember dispensable = mostDispensable(best);
@@ -158,7 +161,11 @@ public final class RolePlanner {
         return promote(best, dispensable, "there are voters enough in failure domain '" + crowded + "'");
     }
 
-    /** @param successorOf makes room where there are voters enough for any group; null if nobody can */
+    /**
+     * Promotes {@code candidate}, unless there are already {@link #VOTERS_MAX} voters.
+     *
+     * @param successorOf the voter to demote first in that case; null if there is none
+     */
     private @Nullable RoleChange promote(RoleMember candidate, @Nullable RoleMember successorOf, String reason) {
         if (voters.size() < VOTERS_MAX) {
             return new RoleChange(candidate.id(), Role.VOTER, reason);
@@ -182,7 +189,10 @@ public final class RolePlanner {
                 .orElse(null);
     }
 
-    /** The fit voter that can be spared first, null if there is none: now, or once {@code promoted} votes where there is room for it. */
+    /**
+     * Returns the healthy voter to demote first, or null if there is none. Counts {@code promoted} as a voter if the
+     * voter limit allows its promotion.
+     */
     private @Nullable RoleMember mostDispensable(@Nullable RoleMember promoted) {
         RoleMember beside = voters.size() < VOTERS_MAX ? promoted : null;
         return fitVoters.stream()
@@ -206,7 +216,7 @@ public final class RolePlanner {
     }
 
     private int votersWanted() {
-        // An offline voter is still one of those that the number is made of, until another one takes its place.
+        // An offline voter still counts until it is replaced.
         int possible = candidates.size()
                 + (int) voters.stream().filter(RolePlanner::mayVote).count();
         int wanted = oddIfChosen(Math.min(targets.voters(), possible));
@@ -266,7 +276,7 @@ public final class RolePlanner {
                 .orElse(null);
     }
 
-    /** A newcomer that has caught up, and is needed for nothing better, has arrived. */
+    /** Clears the joining state of a member that has caught up and is not needed in a higher role. */
     private @Nullable RoleChange firstRole() {
         return members.stream()
                 .filter(m -> m.joining() && (isVoter(m) || isHealthy(m)))
@@ -289,12 +299,12 @@ public final class RolePlanner {
         return !m.draining() && m.wish() != Role.SPARE;
     }
 
-    /** Whether it has no role yet and cannot get one. */
+    /** Returns whether the member is still joining, and is offline or lagging so that it cannot get a role yet. */
     private static boolean isArriving(RoleMember m) {
         return m.joining() && !isHealthy(m);
     }
 
-    // ---- what a member is
+    // ---- member predicates
 
     private static Role wishOf(RoleMember m) {
         Role wish = m.wish();

@@ -5,8 +5,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * How many of each the cluster should have, as far as it has members. In the system record {@link #RECORD_NAME} they go before what
- * members were configured with.
+ * The desired numbers of voters and standbys, if the cluster has enough members. Targets in the system record
+ * {@link #RECORD_NAME} override the members' configuration. Immutable.
  *
  * @param voters 3, 5 or 7
  * @param standbys 0 to 6
@@ -28,12 +28,16 @@ public record RoleTargets(int voters, int standbys) {
         }
     }
 
-    /** Text, a line for each number. */
+    /** Encodes the targets as text, one {@code name=value} line each. */
     public Bytes encode() {
         return Bytes.utf8(VOTERS + voters + "\n" + STANDBYS + standbys + "\n");
     }
 
-    /** @throws IllegalArgumentException if this is not what {@link #encode} makes */
+    /**
+     * Parses the output of {@link #encode}.
+     *
+     * @throws IllegalArgumentException if {@code value} is malformed
+     */
     public static RoleTargets decode(Bytes value) {
         List<String> lines =
                 new String(value.unsafeArray(), StandardCharsets.UTF_8).lines().toList();

@@ -1,4 +1,7 @@
-/** Which member plays which part: the plan as a pure function, after go-dqlite's with its weak spots mended. Pure. */
+/**
+ * Plans which members are voters, standbys and spares. The planner is a pure function, based on go-dqlite's algorithm
+ * with its weaknesses fixed.
+ */
 @NullMarked
 package io.quorlite.roles;
 

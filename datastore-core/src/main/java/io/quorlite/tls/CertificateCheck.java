@@ -4,20 +4,26 @@ import java.security.cert.X509Certificate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks at the certificate of the other side after a handshake that verified its chain, and again now and then while the connection
- * lives: it may have been revoked. Thread-safe; must not block.
+ * A certificate verifier for checks beyond chain validation, such as revocation. It is called after the TLS handshake
+ * has verified the chain, and periodically while the connection is open. Must be thread-safe and must not block.
  */
 @FunctionalInterface
 public interface CertificateCheck {
     /**
-     * Whether the holder may go on.
+     * Checks the certificate of a new connection.
      *
-     * @param memberId the member the other side says it is, 0 where it says nothing of the kind
-     * @return why not, in words for a person; null if all is well
+     * @param certificate the peer's leaf certificate
+     * @param memberId the member ID that the peer claims; 0 if it claims none
+     * @return a human-readable reason for rejecting the connection, or null to accept it
      */
     @Nullable String refusal(X509Certificate certificate, long memberId);
 
-    /** The same of a connection that stands, which may be let outlive the certificate that it began with. */
+    /**
+     * Checks the certificate of an established connection. An implementation may let the connection outlive its
+     * certificate. Defaults to {@link #refusal}.
+     *
+     * @return a human-readable reason for closing the connection, or null to keep it
+     */
     default @Nullable String refusalOfStanding(X509Certificate certificate, long memberId) {
         return refusal(certificate, memberId);
     }

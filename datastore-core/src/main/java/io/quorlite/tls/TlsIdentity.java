@@ -9,15 +9,15 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * Who this side is and whom it believes. Both are asked at each handshake, so keys, certificates and authorities may change
- * while connections go on. Thread-safe if its parts are.
+ * This side's TLS credentials and trusted CAs. Both managers are consulted at every handshake, so keys, certificates
+ * and CAs may change while connections stay open. Thread-safe if the managers are.
  */
 public record TlsIdentity(X509ExtendedKeyManager keyManager, X509ExtendedTrustManager trustManager) {
     /**
-     * An engine for one accepted connection, from a context of its own. A session begun on another connection would bring a
-     * certificate that nobody verifies now, of an authority that may have been dropped since, and the keys of the JDK's session
-     * tickets last for an hour, whatever the timeout of sessions is; none is known in another context. A context costs a tenth
-     * of a millisecond.
+     * Creates a server-side engine for one connection. Each engine has its own {@code SSLContext} to prevent session
+     * resumption: a resumed session would skip certificate verification, even if its CA has been removed since. The
+     * JDK's session ticket keys last an hour regardless of the session timeout, but are not shared between contexts.
+     * Creating a context takes about 0.1 ms.
      */
     public SSLEngine acceptingEngine() {
         try {

@@ -1,4 +1,7 @@
-/** What the ports of a member need to know of TLS, in the JDK's types. Where keys and certificates come from is not known here. */
+/**
+ * The TLS interfaces that a member's listeners need, expressed in JDK types. Loading keys and certificates is left to
+ * the caller.
+ */
 @NullMarked
 package io.quorlite.tls;
 

@@ -30,7 +30,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 class EncryptedBackupTest {
     private static final String SECRET = "what a client stored";
 
-    /** Few: here nobody guesses. */
     @TempDir
     Path folder;
 
@@ -57,7 +56,7 @@ class EncryptedBackupTest {
     }
 
     @Test
-    void comesBackAsItWasAndShowsNothingButWhatItIs() throws Exception {
+    void decryptsToOriginalAndExposesOnlyMetadata() throws Exception {
         Path decrypted = folder.resolve("decrypted.db");
 
         EncryptedBackup.decrypt(encrypted, decrypted, passphrase);
@@ -69,7 +68,7 @@ class EncryptedBackupTest {
     }
 
     @Test
-    void anotherPassphraseIsToldFromDamage() throws Exception {
+    void distinguishesWrongPassphraseFromCorruption() throws Exception {
         Path decrypted = folder.resolve("decrypted.db");
         Passphrase other = passphrase("correct horse battery stable");
 
@@ -84,7 +83,7 @@ class EncryptedBackupTest {
             assertDamaged(damaged, decrypted);
         }
         int piece = (1 << 16) + PieceCipher.TAG_BYTES;
-        assertDamaged(Arrays.copyOf(whole, head + 2 * piece), decrypted); // between two pieces
+        assertDamaged(Arrays.copyOf(whole, head + 2 * piece), decrypted); // truncated at a chunk boundary
         assertDamaged(Arrays.copyOf(whole, head), decrypted);
         byte[] swapped = whole.clone();
         System.arraycopy(whole, head, swapped, head + piece, piece);
@@ -100,7 +99,7 @@ class EncryptedBackupTest {
     }
 
     @Test
-    void whatIsCutOffIsSeenWithoutThePassphrase() throws Exception {
+    void detectsTruncationWithoutPassphrase() throws Exception {
         byte[] whole = Files.readAllBytes(encrypted);
         Path cut = Files.write(folder.resolve("cut"), Arrays.copyOf(whole, whole.length - 1));
 
@@ -108,7 +107,7 @@ class EncryptedBackupTest {
     }
 
     @Test
-    void aPassphraseIsNotShort() {
+    void rejectsShortPassphrase() {
         assertThatThrownBy(() -> passphrase("short")).hasMessageContaining("one line of at least 12 characters");
     }
 
@@ -140,7 +139,7 @@ class EncryptedBackupTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void aByteOrderMarkIsNotPartOfThePassphrase(String charset) throws Exception {
+    void ignoresByteOrderMarkInPassphrase(String charset) throws Exception {
         Passphrase marked = passphrase("\uFEFFcorrect horse battery staple\r\n".getBytes(Charset.forName(charset)));
 
         assertThat(marked.text()).isEqualTo("correct horse battery staple");
@@ -148,7 +147,7 @@ class EncryptedBackupTest {
     }
 
     @Test
-    void acceptsTheKeysThatRelease02DerivedFromSuchFiles() throws Exception {
+    void acceptsKeysThatRelease02DerivedFromNonUtf8OrBomFiles() throws Exception {
         assertOpens("\uFFFD".repeat(16), passphrase("\u00e4".repeat(16).getBytes(StandardCharsets.ISO_8859_1)));
         assertOpens("\uFEFFcorrect horse battery staple", passphrase("\uFEFFcorrect horse battery staple"));
         assertOpens("\uFEFFcorrect horse battery staple", passphrase);

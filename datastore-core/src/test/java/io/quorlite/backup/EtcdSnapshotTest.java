@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Snapshots that nobody wants to meet. Those of a real etcd are in the shim's test of the same name. */
+/** Tests unusual and corrupt etcd snapshots. The shim's test of the same name covers snapshots from a real etcd. */
 class EtcdSnapshotTest {
     @TempDir
     Path temp;
@@ -38,7 +38,7 @@ class EtcdSnapshotTest {
     }
 
     @Test
-    void anEmptyStoreGoesBothWays() throws Exception {
+    void convertsEmptyStoreInBothDirections() throws Exception {
         write(-1, List.of());
 
         Backup made = EtcdSnapshot.toBackup(snapshot, backup);
@@ -54,9 +54,9 @@ class EtcdSnapshotTest {
                 .isEqualTo(made);
     }
 
-    /** {@code etcdutl snapshot restore --bump-revision} puts a record there that is none but has a revision. */
+    /** {@code etcdutl snapshot restore --bump-revision} writes a placeholder record that has a revision but no key. */
     @Test
-    void revisionsThatWereSkippedStaySkipped() throws Exception {
+    void importPreservesBumpedRevision() throws Exception {
         write(
                 1_000,
                 List.of(put("a", 3, 0), new KeyValue(Bytes.EMPTY, Bytes.EMPTY, 0, 1_000, 0, 0), put("b", 1_001, 0)));
@@ -69,9 +69,12 @@ class EtcdSnapshotTest {
         assertThat(history()).extracting(KeyValue::modRevision).containsExactly(3L, 1_001L);
     }
 
-    /** Else {@code etcdutl snapshot restore --bump-revision} would skip from the last change, to where the store was. */
+    /**
+     * Otherwise {@code etcdutl snapshot restore --bump-revision} would count from the last change, and could reuse
+     * revisions.
+     */
     @Test
-    void theNewestRevisionIsARecordAlsoWhereItChangedNothing() throws Exception {
+    void exportWritesPlaceholderForNewestRevisionWithoutChange() throws Exception {
         write(1_000, List.of(put("a", 3, 0)));
         EtcdSnapshot.toBackup(snapshot, backup);
         Path again = temp.resolve("again.db");
@@ -87,9 +90,11 @@ class EtcdSnapshotTest {
         assertThat(revisions).containsExactly(3L, 1_000L);
     }
 
-    /** etcd says so in its log and goes on; here, no member would start. */
+    /**
+     * etcd logs a key with a missing lease and continues. In Quorlite such a key would keep every member from starting.
+     */
     @Test
-    void aKeyWhoseLeaseIsGoneStaysForGood() throws Exception {
+    void importDetachesKeyFromMissingLease() throws Exception {
         write(-1, List.of(put("a", 2, 5), put("b", 3, 6), put("c", 4, 6), KeyValue.tombstone(Bytes.utf8("c"), 5)));
 
         EtcdSnapshot.toBackup(snapshot, backup);
@@ -99,7 +104,7 @@ class EtcdSnapshotTest {
     }
 
     @Test
-    void aHistoryWithAGapIsRefused() throws Exception {
+    void rejectsHistoryWithGap() throws Exception {
         write(4, List.of(put("a", 2, 0), put("b", 5, 0), put("c", 7, 0)));
 
         assertThatThrownBy(() -> EtcdSnapshot.toBackup(snapshot, backup))
@@ -110,7 +115,7 @@ class EtcdSnapshotTest {
     }
 
     @Test
-    void aSnapshotThatIsCutOffOrChangedIsRefused() throws Exception {
+    void rejectsTruncatedOrCorruptSnapshot() throws Exception {
         write(-1, List.of(put("a", 2, 0)));
         byte[] whole = Files.readAllBytes(snapshot);
 
@@ -127,7 +132,7 @@ class EtcdSnapshotTest {
     }
 
     @Test
-    void whatHasTheNameAlreadyStays() throws Exception {
+    void doesNotOverwriteExistingFile() throws Exception {
         write(-1, List.of());
         Files.writeString(backup, "something else");
 
@@ -141,7 +146,7 @@ class EtcdSnapshotTest {
         return new KeyValue(Bytes.utf8(key), Bytes.utf8("value"), revision, revision, 1, lease);
     }
 
-    /** As etcd does, with one lease, 5. */
+    /** Writes a snapshot in etcd's format, with the given history and one lease with ID 5. */
     private void write(long compacted, List<KeyValue> history) throws IOException {
         Files.createFile(snapshot);
         try (BoltWriter database = BoltWriter.open(snapshot)) {

@@ -16,10 +16,10 @@ class RestoreRevisionTest {
         return new RestoreRevision(CREATED.plusSeconds(seconds), 0);
     }
 
-    /** The second revision is that of a cluster that was restored just before its backup. */
+    /** The second value is the revision of a cluster that was itself restored just before its backup. */
     @ParameterizedTest
     @ValueSource(longs = {7, 183_200_000_000L})
-    void aLaterRestoreStartsAboveTheWritesOfAnEarlierOne(long backupRevision) {
+    void laterRestoreStartsAboveWritesOfEarlierRestore(long backupRevision) {
         long first = after(100).ofNewCluster(backupRevision, CREATED, 0);
         long served = first + 60 * (RestoreRevision.REVISIONS_PER_SECOND - 1);
 
@@ -30,7 +30,7 @@ class RestoreRevisionTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"1970-01-01T00:00:00Z", "2099-01-01T00:00:00Z"})
-    void aWrongClockStillSkipsABillionAndPassesTheRevisionsSeen(String now) {
+    void wrongClockStillSkipsBillionRevisionsAndExceedsThoseSeen(String now) {
         RestoreRevision revision = new RestoreRevision(Instant.parse(now), 0);
 
         assertThat(revision.ofNewCluster(7, CREATED, 0)).isEqualTo(7 + BILLION);
@@ -39,7 +39,7 @@ class RestoreRevisionTest {
     }
 
     @Test
-    void aBumpIsExactAndMustPassTheRevisionsSeen() {
+    void bumpIsExactAndMustExceedRevisionsSeen() {
         RestoreRevision revision = new RestoreRevision(CREATED, 1_000);
 
         assertThat(revision.ofNewCluster(7, CREATED, 1_006)).isEqualTo(1_007);

@@ -20,7 +20,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is written is read, and no change of a file makes reading it endless. bbolt itself reads them in tests of the shim. */
+/**
+ * Tests that written files can be read back, and that corruption never causes an endless read. The shim's tests read
+ * such files with bbolt itself.
+ */
 @Timeout(60)
 class BoltFileTest {
     private static final int PAGE_SIZE = 4096;
@@ -37,7 +40,7 @@ class BoltFileTest {
 
     @ParameterizedTest
     @ValueSource(ints = {512, 4096, 16_384, 65_536})
-    void whatIsWrittenIsReadInOrder(int pageSize) throws Exception {
+    void readsBackWrittenEntries(int pageSize) throws Exception {
         Map<String, Integer> entries = new TreeMap<>();
         for (int i = 0; i < 3_000; i++) {
             entries.put(String.format("key-%05d", i), i % 100 == 0 ? i * 10 : i % 50);
@@ -77,9 +80,9 @@ class BoltFileTest {
         return found;
     }
 
-    /** bbolt writes them in turns, so that one is whole after any crash. */
+    /** bbolt writes the two meta pages alternately, so that one is intact after any crash. */
     @Test
-    void oneDamagedMetaIsNoLoss() throws Exception {
+    void toleratesOneCorruptMetaPage() throws Exception {
         write(Map.of("a", 1), 16_384);
         for (int meta = 0; meta < 2; meta++) {
             byte[] whole = Files.readAllBytes(file);
@@ -94,7 +97,7 @@ class BoltFileTest {
     }
 
     @Test
-    void aFileThatIsCutOffIsRefused() throws Exception {
+    void rejectsTruncatedFile() throws Exception {
         write(new TreeMap<>(Map.of("a", 100, "b", 10_000)), PAGE_SIZE);
         byte[] whole = Files.readAllBytes(file);
         for (int length : new int[] {0, 10, 100, PAGE_SIZE, 3 * PAGE_SIZE, whole.length - 1}) {
@@ -104,7 +107,7 @@ class BoltFileTest {
     }
 
     @Test
-    void branchesThatPointInACircleOrOutOfTheFileAreRefused() throws Exception {
+    void rejectsCyclicOrOutOfRangeBranchPointers() throws Exception {
         Map<String, Integer> entries = new TreeMap<>();
         for (int i = 0; i < 1_000; i++) {
             entries.put(String.format("key-%05d", i), 100);
@@ -136,9 +139,12 @@ class BoltFileTest {
         return ByteBuffer.wrap(content).order(ByteOrder.LITTLE_ENDIAN);
     }
 
-    /** Whatever is changed, it is read to an end or refused in words: in bounded time, without any other error. */
+    /**
+     * A randomly corrupted file must be read to its end or rejected with a {@code DamagedBoltException}, in bounded
+     * time.
+     */
     @Test
-    void noChangeDoesMoreThanBeRefused() throws Exception {
+    void randomCorruptionNeverHangsOrThrowsUnexpectedException() throws Exception {
         Map<String, Integer> entries = new TreeMap<>();
         for (int i = 0; i < 300; i++) {
             entries.put(String.format("key-%05d", i), i % 60 == 0 ? 9_000 : 20);

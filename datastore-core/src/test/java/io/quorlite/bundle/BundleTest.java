@@ -45,7 +45,7 @@ class BundleTest {
     }
 
     @Test
-    void whatIsUnpackedIsWhatWasPutInAndTheFirstFileIsAloneAgain() throws IOException {
+    void unpackRestoresPartsAndFirstFile() throws IOException {
         Bundle bundle = read();
         assertThat(bundle.names()).containsExactly("größer", "empty", "small");
         bundle.verify(file, () -> {});
@@ -62,7 +62,7 @@ class BundleTest {
     }
 
     @Test
-    void whereverItIsCutOffItIsRefusedAndOnlyTheFirstFileAloneIsNone() throws IOException {
+    void rejectsTruncationExceptAtEndOfFirstFile() throws IOException {
         byte[] whole = Files.readAllBytes(file);
         for (int length = first.length; length < whole.length; length += length < whole.length - 200 ? 997 : 1) {
             Files.write(file, Arrays.copyOf(whole, length));
@@ -75,7 +75,7 @@ class BundleTest {
     }
 
     @Test
-    void oneFlippedBitBehindTheFirstFileIsRefused() throws IOException {
+    void detectsBitFlipAfterFirstFile() throws IOException {
         byte[] whole = Files.readAllBytes(file);
         for (int at = first.length; at < whole.length; at += at < whole.length - 200 ? 4_999 : 1) {
             byte[] changed = whole.clone();
@@ -88,7 +88,7 @@ class BundleTest {
     }
 
     @Test
-    void somethingElseMayLieBehindIt() throws IOException {
+    void allowsTrailingDataAfterBundle() throws IOException {
         long end = Files.size(file);
         Files.write(file, new byte[100], StandardOpenOption.APPEND);
 
@@ -96,7 +96,7 @@ class BundleTest {
     }
 
     @Test
-    void tooManyAndTooLongNamesAreRefused() throws IOException {
+    void rejectsTooManyPartsAndTooLongNames() throws IOException {
         try (BundleWriter writer = new BundleWriter(file)) {
             ByteArrayInputStream none = new ByteArrayInputStream(new byte[0]);
             assertThatThrownBy(() -> writer.add("x".repeat(256), none, () -> {}))

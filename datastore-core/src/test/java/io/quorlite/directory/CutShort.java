@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** Work on a stopped member that ends in the middle, as a crash ends it. */
+/** Simulates a crash in the middle of an offline operation on a data directory. */
 public final class CutShort {
     private CutShort() {}
 
-    /** Makes the member in {@code directory} the only one of a new cluster, up to {@code lastStep}. */
+    /**
+     * Starts converting the member in {@code directory} to a new single-node cluster, and aborts after
+     * {@code lastStep}.
+     */
     public static void formNewGroup(Path directory, long newClusterId, String lastStep) {
         assertThatThrownBy(() -> {
                     try (StoppedDirectory stopped = StoppedDirectory.open(directory)) {

@@ -23,7 +23,7 @@ class DataDirectoryTest {
     Path temp;
 
     @Test
-    void makesTheDirectoryAndKeepsTheIdentityOfTheFirstStart() throws Exception {
+    void createsDirectoryAndKeepsIdentityOfFirstStart() throws Exception {
         Path dir = temp.resolve("a/b");
 
         MemberIdentity first = openAndClose(dir, three("n2"));
@@ -53,7 +53,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void tokensTellClustersApart() throws Exception {
+    void differentClusterTokensGiveDifferentIds() throws Exception {
         MemberIdentity one = openAndClose(temp.resolve("1"), three("n1"));
         MemberIdentity other = openAndClose(temp.resolve("2"), settings("n1", "other", THREE));
 
@@ -90,14 +90,14 @@ class DataDirectoryTest {
     }
 
     @Test
-    void withoutConfiguredMembersTheStoredOnesHold() throws Exception {
+    void usesStoredMembersIfNoneAreConfigured() throws Exception {
         MemberIdentity first = openAndClose(temp, three("n1"));
 
         assertThat(openAndClose(temp, settings("n1", "token", List.of()))).isEqualTo(first);
     }
 
     @Test
-    void refusesADamagedIdentity() throws Exception {
+    void rejectsCorruptIdentityFile() throws Exception {
         openAndClose(temp, ALONE);
         Path file = temp.resolve("identity");
         byte[] content = Files.readAllBytes(file);
@@ -110,7 +110,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void refusesAFormatItDoesNotKnowAndDataWithoutAnIdentity() throws Exception {
+    void rejectsUnknownFormatAndDataWithoutIdentity() throws Exception {
         openAndClose(temp, ALONE);
         Files.writeString(temp.resolve("VERSION"), "quorlite 3\n", StandardCharsets.US_ASCII);
         assertThatThrownBy(() -> openAndClose(temp, ALONE))
@@ -126,7 +126,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void aDirectoryThatMayHaveWhatTheFirstVersionDoesNotKnowSaysSo() throws Exception {
+    void writesFormat2OnceClusterVersionExceedsFirstRelease() throws Exception {
         for (boolean beyondFirst : List.of(false, true, true)) {
             try (DataDirectory opened = DataDirectory.open(temp, ALONE)) {
                 opened.versionGiven(beyondFirst);
@@ -138,7 +138,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void refusesConfigurationsThatMakeNoSense() {
+    void rejectsInvalidConfigurations() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> openAndClose(temp, three("n9")))
                 .withMessageContaining("n9");

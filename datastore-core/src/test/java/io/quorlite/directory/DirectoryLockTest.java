@@ -25,7 +25,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Whoever was refused in the holder's own process must not have taken the lock away: another process would get it. */
+/**
+ * Tests that a rejected attempt in the holder's own process does not release the lock, which would let another process
+ * take it.
+ */
 @Timeout(120)
 @RealTime
 @SafetyVerdict
@@ -51,7 +54,7 @@ class DirectoryLockTest {
     }
 
     @Test
-    void staysHeldWhenWorkOnAStoppedMemberIsRefused() throws Exception {
+    void staysHeldWhenOfflineAccessIsRejected() throws Exception {
         Path directory = temp.resolve("data");
         try (DataDirectory held = DataDirectory.open(directory, ALONE)) {
             assertThat(held.identity().name()).isEqualTo("default");
@@ -63,12 +66,12 @@ class DirectoryLockTest {
     }
 
     @Test
-    void isOneForAllPathsToADirectory() throws Exception {
+    void isSharedByAllPathsToDirectory() throws Exception {
         Path directory = Files.createDirectory(temp.resolve("data"));
         Path link = Files.createSymbolicLink(temp.resolve("link"), directory);
         Path copy = Files.createDirectory(temp.resolve("copy"));
         try (DirectoryLock held = DirectoryLock.take(directory)) {
-            Files.createLink(copy.resolve("lock"), directory.resolve("lock")); // as cp -al makes it
+            Files.createLink(copy.resolve("lock"), directory.resolve("lock")); // a hard link, as cp -al creates it
             for (Path other : List.of(link, temp.resolve("copy/../data/."), copy)) {
                 assertRefused(() -> DirectoryLock.take(other));
                 assertThat(inAnotherProcess(directory)).as("after %s", other).contains("in use by " + self());
@@ -79,7 +82,7 @@ class DirectoryLockTest {
     }
 
     @Test
-    void isOneForAllClassLoadersOfAProcess() throws Exception {
+    void isSharedByAllClassLoadersOfProcess() throws Exception {
         Path directory = Files.createDirectory(temp.resolve("data"));
         List<URL> classPath = new ArrayList<>();
         for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
@@ -101,9 +104,9 @@ class DirectoryLockTest {
         }
     }
 
-    /** A build from before this class may run in another class loader. */
+    /** An older build in another class loader may hold the lock without setting the system property. */
     @Test
-    void aLockThatWasTakenWithoutANoteStaysHeld() throws Exception {
+    void lockTakenWithoutSystemPropertyStaysHeld() throws Exception {
         Path directory = Files.createDirectory(temp.resolve("data"));
         try (FileChannel channel = FileChannel.open(
                         directory.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
@@ -150,7 +153,7 @@ class DirectoryLockTest {
         }
     }
 
-    /** The other process. */
+    /** The main class of the second process, which tries to take the lock. */
     static final class Taker {
         private Taker() {}
 

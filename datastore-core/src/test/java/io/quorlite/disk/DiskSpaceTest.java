@@ -33,9 +33,9 @@ class DiskSpaceTest {
     private final FakeVolume volume = new FakeVolume();
 
     @Test
-    void writesUnderWayCountBeforeTheDiskShowsThem() throws Exception {
+    void countsInFlightWritesAgainstFreeSpace() throws Exception {
         DiskSpace disk = new DiskSpace("n", volume, new SpaceReserve(temp), task -> {}, full -> {});
-        volume.free = (64 + 32 + 30) * MIB; // the reserve is yet to be made
+        volume.free = (64 + 32 + 30) * MIB; // the reserve has not been created yet
         disk.tick();
 
         disk.taken(9 * MIB);
@@ -47,7 +47,7 @@ class DiskSpaceTest {
     }
 
     @Test
-    void whoIsRefusedAWriteFindsTheAlarmUntilThereIsRoomForIt() throws Exception {
+    void staysFullUntilRejectedWriteWouldFit() throws Exception {
         DiskSpace disk = new DiskSpace("n", volume, new SpaceReserve(temp), task -> {}, full -> {});
         volume.free = (64 + 32 + 5) * MIB;
         disk.tick();
@@ -65,7 +65,7 @@ class DiskSpaceTest {
     }
 
     @Test
-    void aWriteTooLargeForTheDiskKeepsNoOthersOut() throws Exception {
+    void oversizedWriteDoesNotBlockSmallerWrites() throws Exception {
         DiskSpace disk = new DiskSpace("n", volume, new SpaceReserve(temp), task -> {}, full -> {});
         volume.free = (150 + 32) * MIB;
         disk.tick();
@@ -78,9 +78,9 @@ class DiskSpaceTest {
     }
 
     @Test
-    void lendsWhatLeavesTheMemberAsItIs() throws Exception {
+    void allowsTemporaryUseOnlyIfFreeSpaceLevelStaysUnchanged() throws Exception {
         DiskSpace disk = new DiskSpace("n", volume, new SpaceReserve(temp), task -> {}, full -> {});
-        volume.free = (64 + 32 + 30) * MIB; // the reserve is yet to be made
+        volume.free = (64 + 32 + 30) * MIB; // the reserve has not been created yet
 
         assertThat(disk.canLend(30 * MIB)).isTrue();
         assertThat(disk.canLend(31 * MIB)).isFalse();
@@ -92,7 +92,7 @@ class DiskSpaceTest {
     }
 
     @Test
-    void theReserveIsMadeAndGivenBackButForAStart() throws Exception {
+    void createsReserveAndReleasesAllButStartupShareWhenFull() throws Exception {
         List<Boolean> thrift = new ArrayList<>();
         SpaceReserve reserve = new SpaceReserve(temp);
         DiskSpace disk = new DiskSpace("n", volume, reserve, Runnable::run, thrift::add);
@@ -124,9 +124,8 @@ class DiskSpaceTest {
         assertThat(reserve.bytes()).isEqualTo(limits.reserveBytes());
     }
 
-    /** A user's quota is not seen in what a disk has free. */
     @Test
-    void reserveDoesNotGrowAgainAfterSurrender() throws Exception {
+    void reserveDoesNotGrowAgainAfterFinalRelease() throws Exception {
         DiskSpace disk = new DiskSpace("n", volume, new SpaceReserve(temp), Runnable::run, full -> {});
         for (int i = 0; i < 12; i++) {
             disk.tick();
@@ -140,7 +139,7 @@ class DiskSpaceTest {
     }
 
     @Test
-    void aReserveThatFindsNoRoomLeavesItToTheLog() throws Exception {
+    void releasesPartialReserveIfQuotaIsExceeded() throws Exception {
         List<Long> before = new ArrayList<>();
         SpaceReserve reserve = new SpaceReserve(temp) {
             @Override
@@ -163,7 +162,7 @@ class DiskSpaceTest {
     }
 
     @Test
-    void aReserveTakesNothingWhereLittleWouldBeLeft() throws Exception {
+    void reserveDoesNotGrowIfTooLittleSpaceWouldRemain() throws Exception {
         SpaceReserve reserve = new SpaceReserve(temp);
 
         reserve.grow(Long.MAX_VALUE / 2);

@@ -5,28 +5,28 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorlite.disk.DiskStatus.Room;
 import org.junit.jupiter.api.Test;
 
-/** From how little room on a disk on what happens. */
+/** Tests the free-space thresholds and the transitions between levels. */
 class SpaceLimitsTest {
     private static final long MIB = 1L << 20;
 
     private final SpaceLimits large = SpaceLimits.of(100L << 30);
 
     @Test
-    void aSmallDiskHasSmallLimits() {
+    void limitsScaleDownWithDiskSize() {
         assertThat(large).isEqualTo(new SpaceLimits(64 * MIB, 2048 * MIB, 32 * MIB));
         assertThat(SpaceLimits.of(512 * MIB)).isEqualTo(new SpaceLimits(32 * MIB, 64 * MIB, 16 * MIB));
         assertThat(SpaceLimits.of(56 * MIB)).isEqualTo(new SpaceLimits(8 * MIB, 16 * MIB, 4 * MIB));
     }
 
     @Test
-    void roomIsWhatIsFreeOnceTheReserveIsWhole() {
+    void missingReserveDoesNotCountAsFreeSpace() {
         assertThat(large.room(Room.ENOUGH, 64 * MIB, 32 * MIB)).isEqualTo(Room.SCARCE);
         assertThat(large.room(Room.ENOUGH, 64 * MIB, 0)).isEqualTo(Room.FULL);
         assertThat(large.room(Room.ENOUGH, 96 * MIB, 0)).isEqualTo(Room.SCARCE);
     }
 
     @Test
-    void givingTheReserveBackMakesNoRoomForGrowth() {
+    void releasingReserveDoesNotAllowGrowth() {
         long free = large.spendBytes() - 1;
 
         assertThat(large.room(Room.FULL, free, large.reserveBytes())).isEqualTo(Room.FULL);
@@ -35,7 +35,7 @@ class SpaceLimitsTest {
     }
 
     @Test
-    void nothingIsWrittenOnlyOnceTheReserveIsSpent() {
+    void allWritesStopOnlyAfterReserveIsReleased() {
         assertThat(large.room(Room.FULL, 0, large.reserveBytes())).isEqualTo(Room.FULL);
         assertThat(large.room(Room.FULL, large.noneBytes() - 1, large.startBytes()))
                 .isEqualTo(Room.NONE);
@@ -43,7 +43,7 @@ class SpaceLimitsTest {
     }
 
     @Test
-    void aLevelIsLeftLaterThanItIsEntered() {
+    void freeSpaceLevelsHaveHysteresis() {
         long whole = large.reserveBytes();
 
         assertThat(large.room(Room.FULL, 79 * MIB, whole)).isEqualTo(Room.FULL);

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class VolumeTest {
-    /** One that says 0 of everything, as a file system in memory does that was given no size. */
+    /** A file system that reports a size of 0, like an in-memory one without a size limit. */
     private static final Path WITHOUT_SIZE = Path.of("/proc");
 
     private record Fixed(long totalBytes, long freeBytes) implements Volume {}
@@ -23,7 +23,7 @@ class VolumeTest {
 
     @Test
     @EnabledOnOs(OS.LINUX)
-    void aFileSystemWithoutASizeIsNeverFull() throws IOException {
+    void fileSystemWithoutSizeIsNeverFull() throws IOException {
         Volume volume = Volume.local(WITHOUT_SIZE);
         DiskSpace disk = new DiskSpace("n", volume, new SpaceReserve(root), Runnable::run, full -> {});
 
@@ -33,7 +33,7 @@ class VolumeTest {
 
     @Test
     @EnabledOnOs(OS.LINUX)
-    void whatCountsIsWhereLogAndDatabaseAre() throws IOException {
+    void measuresFileSystemsOfLogAndDatabase() throws IOException {
         Files.createSymbolicLink(root.resolve("raft"), WITHOUT_SIZE);
         assertThat(Volume.local(root).totalBytes())
                 .isEqualTo(Files.getFileStore(root).getTotalSpace());
@@ -43,7 +43,7 @@ class VolumeTest {
     }
 
     @Test
-    void theFullestCounts() throws IOException {
+    void reportsSmallestSizeAndFreeSpaceOfAllVolumes() throws IOException {
         Volume both = Volume.fullest(List.of(new Fixed(100, 50), new Fixed(200, 40)));
 
         assertThat(both.totalBytes()).isEqualTo(100);

@@ -16,7 +16,7 @@ class DurableFileTest {
     Path directory;
 
     @Test
-    void replacesTheWholeAndLeavesNothingBeside() throws Exception {
+    void replacesWholeFileAndLeavesNoTemporaryFile() throws Exception {
         Path file = directory.resolve("file");
         DurableFile.replace(file, "a long first text");
 
@@ -28,10 +28,10 @@ class DurableFileTest {
         }
     }
 
-    /** A file that is opened for writing keeps the permissions that it has. */
+    /** Reopening an existing temporary file for writing would keep its old permissions. */
     @Test
     @DisabledOnOs(OS.WINDOWS)
-    void whatACrashLeftLendsAKeyNoPermissions() throws Exception {
+    void doesNotInheritPermissionsOfLeftoverTemporaryFile() throws Exception {
         Path leftover = Files.writeString(directory.resolve("key.new"), "half");
         Files.setPosixFilePermissions(leftover, PosixFilePermissions.fromString("rw-rw-rw-"));
 

@@ -6,7 +6,10 @@ import java.io.IOException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 
-/** Three members, of which one was away until the log no longer held what it needs. */
+/**
+ * A three-member cluster in which one member was stopped until the log was compacted past it, so that it needs a
+ * snapshot.
+ */
 final class CopiedMember {
     private static final long RETRY_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
 
@@ -16,7 +19,9 @@ final class CopiedMember {
     final int lagging;
     private int written;
 
-    /** @param megabytes of the database that it is to be sent */
+    /**
+     * @param megabytes the size of the snapshot that the lagging member will need
+     */
     CopiedMember(Trio trio, int megabytes) throws Exception {
         this.trio = trio;
         this.leader = trio.leader();
@@ -35,7 +40,7 @@ final class CopiedMember {
         write("small");
     }
 
-    /** Starts the one that was away. */
+    /** Starts the lagging member. */
     void start(SlowCopies copies) throws IOException {
         trio.start(trio.members().get(lagging - 1), trio.members(), copies.ports());
     }
@@ -44,7 +49,7 @@ final class CopiedMember {
         return trio.replica(leader).appliedIndex();
     }
 
-    /** A write that may be made again under another name while leaders change. */
+    /** Writes an entry, retrying with a new unique prefix if the leader changes. */
     void write(String text) throws Exception {
         long deadline = System.nanoTime() + RETRY_NANOS_MAX;
         String name = written++ + " " + text;
@@ -70,7 +75,7 @@ final class CopiedMember {
         }
     }
 
-    /** Changes of members are refused while another one, or an election, is under way. */
+    /** Performs a membership change, retrying while another change or an election is in progress. */
     void change(MemberChange change) {
         long deadline = System.nanoTime() + RETRY_NANOS_MAX;
         while (true) {
@@ -87,7 +92,7 @@ final class CopiedMember {
         }
     }
 
-    /** Waits until the one that was away was sent the database, and has come from there to an entry written now. */
+    /** Waits until the lagging member has installed the snapshot and caught up with a new write. */
     void awaitCopied() throws Exception {
         Waiting.until("copied", () -> trio.replica(lagging).installs == 1);
         write("after the copy");

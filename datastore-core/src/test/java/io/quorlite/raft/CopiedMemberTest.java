@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What happens to others, and to the log, while a member is sent the database. */
+/** Tests membership changes, log retention and elections while a member receives a snapshot. */
 @Timeout(240)
 @Full
 @RealTime
@@ -33,13 +33,13 @@ import org.junit.jupiter.api.io.TempDir;
 class CopiedMemberTest {
     private static final int FOURTH = 4;
 
-    private static final int INSTALL_SNAPSHOT = 3; // of the engine's messages
+    private static final int INSTALL_SNAPSHOT = 3; // the request kind in EngineMessage
 
     @TempDir
     Path directory;
 
     @Test
-    void aMemberRemovedBeforeTheCopyBeganStaysRemoved() throws Exception {
+    void memberRemovedJustBeforeSnapshotStaysRemovedOnReceiver() throws Exception {
         try (Trio trio = new Trio(directory, b -> b.logTailEntries(0)).startAll()) {
             Member fourth = Trio.newMember(FOURTH);
             trio.start(fourth, List.of());
@@ -59,7 +59,7 @@ class CopiedMemberTest {
     }
 
     @Test
-    void aMemberAddedBeforeTheCopyBeganIsReachedByTheCopiedOne() throws Exception {
+    void receiverLearnsAddressOfMemberAddedJustBeforeSnapshot() throws Exception {
         try (Trio trio = new Trio(directory, b -> b.logTailEntries(0)).startAll()) {
             Member fourth = Trio.newMember(FOURTH);
             CopiedMember copied = new CopiedMember(trio, 1);
@@ -83,9 +83,9 @@ class CopiedMemberTest {
         }
     }
 
-    /** The log is cut each second otherwise, and a copy takes several. */
+    /** Without log retention the log would be compacted every second, while the snapshot transfer takes several. */
     @Test
-    void oneCopyIsEnoughWhileWritesGoOn() throws Exception {
+    void oneSnapshotSufficesUnderContinuousWrites() throws Exception {
         try (Trio trio = new Trio(directory, b -> b.logTailEntries(0).snapshotEntries(20)).startAll()) {
             CopiedMember copied = new CopiedMember(trio, 5);
 
@@ -95,9 +95,9 @@ class CopiedMemberTest {
         }
     }
 
-    /** The engine asks again after some time, whatever has become of its last request. */
+    /** SOFAJRaft resends InstallSnapshot after a timeout, regardless of the state of the previous request. */
     @Test
-    void aCopyMayTakeLongerThanTheRequestForIt() throws Exception {
+    void snapshotTransferMayOutlastInstallSnapshotTimeout() throws Exception {
         try (Trio trio = new Trio(directory, b -> b.logTailEntries(0).snapshotEntries(20)).startAll()) {
             for (int id = 1; id <= 3; id++) {
                 Objects.requireNonNull(trio.raft(id).member())
@@ -113,9 +113,9 @@ class CopiedMemberTest {
         }
     }
 
-    /** As when a connection hangs. What the engine waits for meanwhile no election ends. */
+    /** Simulates a hanging connection. No election ends SOFAJRaft's wait for the response, so only a timeout can. */
     @Test
-    void aDatabaseIsOfferedAgainWhereTheOfferGotLost() throws Exception {
+    void leaderResendsLostInstallSnapshotRequest() throws Exception {
         try (FaultyNetwork network = new FaultyNetwork(1);
                 Trio trio = new Trio(directory, b -> b.logTailEntries(0).electionTimeout(Duration.ofMillis(250)))) {
             RaftPorts ports = new RaftPorts(
@@ -151,7 +151,7 @@ class CopiedMemberTest {
     }
 
     @Test
-    void brokenConnectionsDoNotHoldTheThreadsThatVote() throws Exception {
+    void reconnectsDuringSnapshotDoNotBlockVoteThreads() throws Exception {
         CountDownLatch copying = new CountDownLatch(1);
         try (Trio trio =
                 new Trio(directory, b -> b.logTailEntries(0).electionTimeout(Duration.ofSeconds(2))).startAll()) {

@@ -30,9 +30,9 @@ class CopyReceiverTest {
     @TempDir
     Path directory;
 
-    /** Requests come on the event loop, and a file of many gigabytes takes long to delete. */
+    /** Requests arrive on the event loop, and deleting a file of many gigabytes takes long. */
     @Test
-    void aRequestDoesNotBlockWhileALeftoverIsDeletedAndHasItsTurnAfterwards() throws Exception {
+    void requestDoesNotBlockDuringLeftoverDeletionAndRunsAfterwards() throws Exception {
         CountDownLatch deleting = new CountDownLatch(1);
         CountDownLatch deleted = new CountDownLatch(1);
         StagedCopy large = new StagedCopy(directory) {
@@ -43,7 +43,7 @@ class CopyReceiverTest {
                 super.delete();
             }
         };
-        ExecutorService threads = Executors.newFixedThreadPool(2); // the common ones may be a single one
+        ExecutorService threads = Executors.newFixedThreadPool(2); // the common pool may have only one thread
         Member self = Trio.newMember(1);
         AddressBook book = new AddressBook();
         try (FileReplica replica = new FileReplica(directory.resolve("db").resolve("entries"));

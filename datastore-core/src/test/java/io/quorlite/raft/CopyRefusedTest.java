@@ -17,13 +17,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A source that cannot copy its database, as where its disk has no room for it. */
+/** Tests a sender that cannot create a snapshot, for example because its disk is full. */
 @Timeout(240)
 @Full
 @RealTime
 class CopyRefusedTest {
     /**
-     * It refuses for ten seconds, in which its leader says more than ten times a second that the member needs a copy.
+     * The sender rejects requests for ten seconds, during which the leader would resend InstallSnapshot more than ten
+     * times a second.
      */
     private static final int REFUSALS_MAX = 10;
 
@@ -33,7 +34,7 @@ class CopyRefusedTest {
     private final AtomicInteger refusals = new AtomicInteger();
 
     @Test
-    void itIsAskedAgainNowAndThenUntilItCan() throws Exception {
+    void receiverRetriesWithBackoffUntilSenderCanCreateSnapshot() throws Exception {
         try (Trio trio = new Trio(directory, b -> b.logTailEntries(0)).startAll()) {
             CopiedMember copied = new CopiedMember(trio, 1);
             trio.replica(copied.leader).beforeCopy(() -> {

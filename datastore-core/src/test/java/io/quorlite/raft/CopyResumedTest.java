@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A member whose copy of the database is interrupted, and what it fetches after that. */
+/** Tests that an interrupted snapshot download resumes without fetching the same data again. */
 @Timeout(240)
 @Full
 @RealTime
@@ -27,7 +27,7 @@ class CopyResumedTest {
     private final SlowCopies copies = new SlowCopies(500);
 
     @Test
-    void aRestartOfTheReceiverCostsNothingThatWasThere() throws Exception {
+    void receiverRestartKeepsDownloadedChunks() throws Exception {
         try (Trio trio = trio()) {
             CopiedMember copied = new CopiedMember(trio, MEGABYTES);
             interrupted(trio, copied);
@@ -40,7 +40,7 @@ class CopyResumedTest {
     }
 
     @Test
-    void anotherLeaderSendsOnlyWhatTheFormerHadNotSent() throws Exception {
+    void newLeaderSendsOnlyMissingChunks() throws Exception {
         try (Trio trio = trio()) {
             CopiedMember copied = new CopiedMember(trio, MEGABYTES);
             interrupted(trio, copied);
@@ -58,9 +58,9 @@ class CopyResumedTest {
         }
     }
 
-    /** Who looks there sees how far it has come. */
+    /** Other processes read the download progress from the staging directory. */
     @Test
-    void whatHasComeLiesInTheStagingFolder() throws Exception {
+    void reportsDownloadProgressFromStagingDirectory() throws Exception {
         try (Trio trio = trio()) {
             CopiedMember copied = new CopiedMember(trio, 2);
             Path staging = directory.resolve("raft" + copied.lagging).resolve("staging");
@@ -87,10 +87,11 @@ class CopyResumedTest {
         return new Trio(directory, b -> b.logTailEntries(0)).startAll();
     }
 
-    /** Starts the member that lags, and stops it when most of the database is there. */
+    /** Starts the lagging member, and stops it when most of the snapshot has been downloaded. */
     private void interrupted(Trio trio, CopiedMember copied) throws Exception {
         copied.start(copies);
-        Waiting.until("a part of the copy", () -> copies.chunks.get() > BEFORE); // one more is asked for than has come
+        // the count includes one chunk that is still in flight
+        Waiting.until("a part of the copy", () -> copies.chunks.get() > BEFORE);
         trio.stop(copied.lagging);
         assertThat(trio.replica(copied.lagging).installs).isZero();
         copies.chunks.set(0);

@@ -7,7 +7,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** The machine's disk, and how often something was read of it. */
+/** Wraps the real disk and counts reads. */
 final class CountingDisk {
     private final AtomicInteger reads = new AtomicInteger();
 

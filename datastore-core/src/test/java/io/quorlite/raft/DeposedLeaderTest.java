@@ -25,9 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * A leader that lost its office while it gathered entries for a follower, and found some of its successor's in its log.
- */
+/** Tests a follower that receives a deposed leader's request containing entries of that leader's successor. */
 @Timeout(120)
 @RealTime
 @SafetyVerdict
@@ -39,7 +37,7 @@ class DeposedLeaderTest {
     Path directory;
 
     @Test
-    void doesNotMixTheLogsOfTwoLeaders() throws Exception {
+    void followerRejectsEntriesFromLaterTermThanRequest() throws Exception {
         Member self = Trio.newMember(4);
         Member leader = new Member(9, "leader", new PeerAddress("127.0.0.1", 1), false);
         AddressBook book = new AddressBook();

@@ -12,9 +12,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** What a run of the engine showed, and what of it must not be. Thread-safe. */
+/** Records the history of a simulation run and the safety violations found in it. Thread-safe. */
 final class EngineRecord {
-    /** What the caller of a proposal was told. */
+    /** The outcome that was reported to the proposer. */
     enum Told {
         NOTHING,
         ACKNOWLEDGED,
@@ -63,7 +63,7 @@ final class EngineRecord {
         return told;
     }
 
-    /** The caller of a proposal saw it applied at {@code index}. */
+    /** Records that the proposer saw its entry applied at {@code index}. */
     void acknowledged(String text, long index) {
         AtomicReference<Told> told = proposals.get(text);
         if (told != null && told.getAndSet(Told.ACKNOWLEDGED) == Told.REFUSED) {
@@ -86,7 +86,7 @@ final class EngineRecord {
         return leaders.size();
     }
 
-    /** Judges what members hold in the end. */
+    /** Checks a member's final entries for order, log matching and exactly-once application. */
     void judge(long member, List<CommittedEntry> entries) {
         Map<String, Integer> times = new HashMap<>();
         List<Long> gaps = new ArrayList<>();

@@ -14,9 +14,9 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
- * The real engine, all members in this process, on disks that lose what was not synced and a network that loses,
- * delays, doubles and reorders. The seed decides the schedule of faults and calls; the engine's own threads decide the
- * rest, so a seed that fails fails again mostly, not always.
+ * Runs a SOFAJRaft cluster in one process, on disks that lose unsynced writes and a network that drops, delays,
+ * duplicates and reorders messages. The seed determines the faults and calls, but not thread scheduling, so a failing
+ * seed usually but not always fails again.
  */
 final class EngineSimulation implements AutoCloseable {
     private static final long SETTLE_MILLIS_MAX = 180_000;
@@ -29,7 +29,9 @@ final class EngineSimulation implements AutoCloseable {
     private final boolean grows;
     private int proposed;
 
-    /** @param founders how many of {@code count} members begin the group; the others are added under way */
+    /**
+     * @param founders the number of initial members out of {@code count}; the others are added during the run
+     */
     EngineSimulation(long seed, int count, int founders, Path directory, UnaryOperator<Disk> harm) throws IOException {
         grows = founders < count;
         random = new Random(seed * 0x9E3779B97F4A7C15L);
@@ -69,7 +71,7 @@ final class EngineSimulation implements AutoCloseable {
                 nextFault = now + 30 + random.nextInt(400);
             }
             revive(now);
-            Thread.sleep(1 + random.nextInt(4)); // the pace of calls, not a wait for anything
+            Thread.sleep(1 + random.nextInt(4)); // paces the calls; does not wait for a condition
         }
         settle();
         return record.breaches();
@@ -79,7 +81,7 @@ final class EngineSimulation implements AutoCloseable {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNanos);
     }
 
-    /** Members that have died are crashed to the end; those whose time has come start again. */
+    /** Completes the crash of members that have died, and restarts those whose downtime is over. */
     private void revive(long now) {
         for (int i = 0; i < members.size(); i++) {
             SimulatedEngine member = members.get(i);
@@ -101,7 +103,7 @@ final class EngineSimulation implements AutoCloseable {
         switch (random.nextInt(12)) {
             case 0, 1 -> member.losePowerIn(1 + random.nextInt(12));
             case 2 -> {
-                for (int i = 0; i < members.size(); i++) { // all lose their power at once
+                for (int i = 0; i < members.size(); i++) { // a power failure on all members at once
                     members.get(i).crash(random);
                     startAtMillis[i] = now + random.nextInt(200);
                 }
@@ -134,7 +136,7 @@ final class EngineSimulation implements AutoCloseable {
         }
     }
 
-    /** The leader takes a vote, or gives it back, or lets in who is none of its group yet. */
+    /** Makes the leader promote or demote {@code member}, or add it as a learner if it is not in the cluster yet. */
     private void change(SimulatedEngine member) {
         for (SimulatedEngine leader : members) {
             if (leader.isRunning() && leader.raft().status().isLeader()) {
@@ -162,7 +164,7 @@ final class EngineSimulation implements AutoCloseable {
         }
     }
 
-    /** Everything heals, and all members must come to hold the same. */
+    /** Removes all faults, waits for the members to converge, and checks their entries. */
     private void settle() throws InterruptedException {
         network.heal();
         for (SimulatedEngine member : members) {
@@ -188,7 +190,7 @@ final class EngineSimulation implements AutoCloseable {
         }
     }
 
-    /** What a failure tells of each member, as it may not come again. */
+    /** Describes each member's state for the failure message, because the failure may not be reproducible. */
     private String standing() {
         return members.stream()
                 .map(member -> member.isRunning()
@@ -199,7 +201,8 @@ final class EngineSimulation implements AutoCloseable {
     }
 
     /**
-     * For half a second: what was proposed last may be on its way still, to be acknowledged while members are judged.
+     * Returns whether the cluster stays converged for half a second. A last proposal could otherwise be acknowledged
+     * during the final check.
      */
     private boolean staysSettled() throws InterruptedException {
         long index = members.get(0).state().index();

@@ -30,7 +30,7 @@ class EngineSimulationTest {
     private static final Logger log = LoggerFactory.getLogger("simulation");
     private static final long RUN_MILLIS = 5_000;
 
-    private static final double MINUTES = 0.9; // a handful of seeds: they wait for real time
+    private static final double MINUTES = 0.9; // only a few seeds, because they run in real time
 
     @TempDir
     Path temp;
@@ -42,10 +42,10 @@ class EngineSimulationTest {
         }
     }
 
-    /** Fixed seeds, and those that once failed. */
+    /** Runs fixed seeds, including those that have failed before. */
     @ParameterizedTest
     @CsvSource({"1, 3, 3", "2, 5, 5", "9, 5, 1"})
-    void keepsRaftsPromisesWithSeed(long seed, int members, int founders) throws Exception {
+    void preservesRaftSafetyWithSeed(long seed, int members, int founders) throws Exception {
         assertThat(run(seed, members, founders, disk -> disk))
                 .as(
                         "seed %d with %d members; mostly again with -Phunt -Dtest.seed=%d -Dsimulation.seeds=1",
@@ -55,15 +55,15 @@ class EngineSimulationTest {
 
     @Hunt
     @Test
-    void keepsRaftsPromisesWithFreshSeeds() throws Exception {
+    void preservesRaftSafetyWithRandomSeeds() throws Exception {
         SeedLoop.run("engines", MINUTES, seed -> {
             int members = seed % 2 == 0 ? 3 : 5;
-            keepsRaftsPromisesWithSeed(seed, members, seed % 3 == 0 ? 1 : members);
+            preservesRaftSafetyWithSeed(seed, members, seed % 3 == 0 ? 1 : members);
         });
     }
 
     @Test
-    void findsALogThatAcknowledgesBeforeItSyncs() throws Exception {
+    void detectsLogThatAcknowledgesBeforeSync() throws Exception {
         UnaryOperator<Disk> deaf = disk -> new DeafDisk(
                 disk,
                 (call, path) -> call == DeafDisk.Call.FORCE && path.toString().endsWith(".segment"));

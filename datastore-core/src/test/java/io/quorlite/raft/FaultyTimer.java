@@ -7,10 +7,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/**
- * A timer whose timeouts pass too early or too late, by a seeded random, as those of a host that sleeps or whose clock
- * drifts.
- */
+/** A timer that randomly fires early or late, based on a seed. Simulates a suspended host or a drifting clock. */
 final class FaultyTimer implements Timer {
     private static final double EARLY = 0.15;
     private static final double LATE = 0.15;

@@ -30,10 +30,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** A replica whose database is a file of its entries: index (8), term (8), length (4), data. */
+/** A replica whose database is a file of its applied entries: index (8), term (8), length (4), data. */
 @SafetyVerdict
 final class FileReplica implements Replica, AutoCloseable {
-    /** A proposal that was refused, or whose outcome is unknown. */
+    /** Signals that a proposal was rejected or has an unknown outcome. */
     static final class NotApplied extends Exception {
         private static final long serialVersionUID = 1;
         final boolean unknown;
@@ -93,7 +93,7 @@ final class FileReplica implements Replica, AutoCloseable {
         return FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.APPEND);
     }
 
-    /** What was proposed and applied, in order, without leaders' first entries. */
+    /** Returns the applied entries as text, in order, without empty entries. */
     synchronized List<String> applied() {
         List<String> all = new ArrayList<>();
         for (CommittedEntry entry : entries) {
@@ -224,14 +224,14 @@ final class FileReplica implements Replica, AutoCloseable {
         return appliedIndex;
     }
 
-    /** Has {@code task} run once, when another member has asked for the database and the copy is about to be made. */
+    /** Registers a task to run once, just before the next snapshot is created for another member. */
     void beforeCopy(Runnable task) {
         beforeCopy.set(task);
     }
 
     @Override
     public DatabaseCopy copyTo(Path target) throws IOException {
-        beforeCopy.getAndSet(() -> {}).run(); // entries go on to be applied
+        beforeCopy.getAndSet(() -> {}).run(); // outside the lock, so entries can still be applied
         return copyNow(target);
     }
 

@@ -9,12 +9,12 @@ import java.lang.reflect.Proxy;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** The machine's disk, which lets no write to a segment of the log through while it is shut. */
+/** Wraps the real disk, and blocks writes to log segments while the gate is shut. */
 public final class GatedDisk {
     private final AtomicInteger waiting = new AtomicInteger();
     private volatile CountDownLatch gate = new CountDownLatch(0);
 
-    /** A log on this disk. */
+    /** Creates a replicated log on this disk. */
     public Replication log(RaftConfig config) {
         return new RaftReplication(config, new RaftPorts(disk(), RaftPorts.REAL.transports(), RaftPorts.REAL.timers()));
     }
@@ -27,7 +27,7 @@ public final class GatedDisk {
         gate.countDown();
     }
 
-    /** How many writes wait. */
+    /** Returns the number of blocked writes. */
     public int waiting() {
         return waiting.get();
     }
@@ -52,7 +52,7 @@ public final class GatedDisk {
                 }));
     }
 
-    /** As the system's own call would, it waits whatever interrupts it. */
+    /** Waits uninterruptibly for the gate to open, like a blocking system call. */
     private void pass() {
         boolean interrupted = false;
         waiting.incrementAndGet();

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A log of large entries, which is cut by its bytes, and a member without a vote that still needs them. */
+/** Tests size-triggered log compaction while a learner still needs the large entries. */
 @Timeout(180)
 @Full
 @RealTime
@@ -29,7 +29,7 @@ class LogCutTest {
     Path directory;
 
     @Test
-    void itIsNotCutWhileAMemberIsRestarted() throws Exception {
+    void retainsLogWhileMemberRestarts() throws Exception {
         Member first = Trio.newMember(1);
         Member second = Trio.newMember(2);
         try (Trio pair = new Trio(directory, b -> b.networked(true).logSegmentBytes(1 << 16))) {
@@ -48,7 +48,7 @@ class LogCutTest {
             String newest = recordText();
             for (int i = 0; i < 100; i++) {
                 write(pair, LARGE);
-                TimeUnit.MILLISECONDS.sleep(25); // records are a second apart
+                TimeUnit.MILLISECONDS.sleep(25); // snapshot records are at least a second apart
             }
             assertThat(recordText()).isEqualTo(newest);
 

@@ -18,21 +18,21 @@ class LogHoldTest {
     }
 
     @Test
-    void whatAMemberNeedsIsKept() {
+    void retainsEntriesThatMemberNeeds() {
         assertThat(holds(20_000, 100)).isTrue();
         needed = false;
         assertThat(holds(20_000, 100)).isFalse();
     }
 
     @Test
-    void oneThatIsAwayCountsWhereItIsAskedFor() {
+    void countsDisconnectedMemberOnlyIfRequested() {
         onlyAway = true;
         assertThat(hold.holds(RECORD, 1, 1, true)).isTrue();
         assertThat(hold.holds(RECORD, 1, 1, false)).isFalse();
     }
 
     @Test
-    void itIsBoundedInEntriesBytesAndByTheDisk() {
+    void limitsRetentionByEntriesBytesAndFreeSpace() {
         assertThat(holds(LogHold.ENTRIES_MAX - 1, 1)).isTrue();
         assertThat(holds(LogHold.ENTRIES_MAX, 1)).isFalse();
         assertThat(holds(1, LogHold.BYTES_MAX - 1)).isTrue();
@@ -43,7 +43,7 @@ class LogHoldTest {
     }
 
     @Test
-    void itIsBoundedInTimeFromTheFirstRecordThatHadToWait() {
+    void limitsRetentionTimePerSnapshotRecord() {
         assertThat(holds(1, 1)).isTrue();
         now += LogHold.NANOS_MAX - 1;
         assertThat(holds(1, 1)).isTrue();

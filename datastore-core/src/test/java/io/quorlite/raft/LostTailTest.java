@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members whose log ends before what their database has applied. */
+/** Tests members whose log ends before their database's applied index. */
 @Timeout(180)
 @Full
 @RealTime
@@ -52,7 +52,7 @@ class LostTailTest {
     Path directory;
 
     @Test
-    void votesForNobodyWhoLacksWhatItHasApplied() throws Exception {
+    void deniesVoteToCandidateThatLacksAppliedEntries() throws Exception {
         Member self = Trio.newMember(4);
         Member other = new Member(9, "other", new PeerAddress("127.0.0.1", 1), false);
         leaveALogThatIsTooShort();
@@ -67,7 +67,7 @@ class LostTailTest {
     }
 
     @Test
-    void theOnlyVoterDoesNotStart() throws Exception {
+    void soleVoterWithLostTailFailsToStart() throws Exception {
         Member self = Trio.newMember(4);
         leaveALogThatIsTooShort();
         try (FileReplica replica = replica();
@@ -80,7 +80,7 @@ class LostTailTest {
     }
 
     @Test
-    void isSentTheRestAndThenMayLead() throws Exception {
+    void mayLeadAfterReceivingMissingEntries() throws Exception {
         try (Trio trio = new Trio(directory, b -> b).startAll()) {
             int leader = trio.leader();
             for (int i = 0; i < 50; i++) {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The leader is lost, and the only one whose log is long enough to follow it got its vote in that leader's term. */
+/** Tests the loss of the leader when the only electable member was promoted during that leader's term. */
 @Timeout(180)
 @RealTime
 @SafetyVerdict
@@ -25,7 +25,7 @@ class NewVoterTest {
     Path directory;
 
     @Test
-    void whoWasStartedAsALearnerStandsForElection() throws Exception {
+    void memberStartedAsLearnerStandsForElectionAfterPromotion() throws Exception {
         try (Trio trio = new Trio(directory, b -> b).startAll()) {
             int leader = trio.leader();
             int promoted = leader % 3 + 1;
@@ -46,7 +46,7 @@ class NewVoterTest {
     }
 
     @Test
-    void whoMissedThatItBecameAVoterElectsIt() throws Exception {
+    void memberThatMissedPromotionStillElectsNewVoter() throws Exception {
         try (Trio trio = new Trio(directory, b -> b).startAll()) {
             int leader = trio.leader();
             int replaced = leader % 3 + 1;

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Whoever was removed has an address that may be anybody's by now. */
+/** Tests that joining members do not dial removed members, whose addresses may have been reassigned. */
 @Timeout(180)
 @RealTime
 class NewcomerConnectionsTest {
@@ -32,7 +32,7 @@ class NewcomerConnectionsTest {
 
     @Test
     @Full
-    void aNewcomerThatMeetsThemInTheLogDoesNotConnectToThem() throws Exception {
+    void joiningMemberDoesNotDialRemovedMembersDuringLogReplay() throws Exception {
         Set<Long> sought = ConcurrentHashMap.newKeySet();
         RaftPorts.Transports noting = (config, book, admission) -> new PeerTransport(config, book, admission) {
             @Override
@@ -48,7 +48,7 @@ class NewcomerConnectionsTest {
             Waiting.until(
                     "removed",
                     () -> trio.raft(leader)
-                            .changeMember(new MemberChange.Remove(removed)) // refused until the leader is ready
+                            .changeMember(new MemberChange.Remove(removed)) // rejected until the leader is ready
                             .handle((done, failure) -> failure == null)
                             .orTimeout(60, TimeUnit.SECONDS)
                             .join());
@@ -70,7 +70,7 @@ class NewcomerConnectionsTest {
     }
 
     @Test
-    void whatTheLogSaidOfThemBeforeTheirRemovalBringsNoAddressBack() throws Exception {
+    void replayingOldEntriesDoesNotRestoreRemovedMembersAddress() throws Exception {
         Member one = member(1);
         Member two = member(2);
         Member three = member(3);

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One that was invited, and nobody has added yet. */
+/** Tests voting by a joining member that has not been added to the cluster yet. */
 @Timeout(120)
 @RealTime
 @SafetyVerdict
@@ -33,12 +33,12 @@ class NewcomerVoteTest {
     Path directory;
 
     @Test
-    void givesNoVoteAndTakesNoTermBeforeItHasAConfiguration() throws Exception {
+    void deniesVoteWithoutConfiguration() throws Exception {
         assertThat(askForVote(List.of()).getGranted()).isFalse();
     }
 
     @Test
-    void aMemberWithAConfigurationVotes() throws Exception {
+    void grantsVoteWithConfiguration() throws Exception {
         Member other = new Member(9, "other", new PeerAddress("127.0.0.1", 1), false);
         assertThat(askForVote(List.of(other)).getGranted()).isTrue();
     }

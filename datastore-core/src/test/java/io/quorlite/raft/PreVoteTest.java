@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A follower that is restarted and asks its leader for a pre-vote before that one has found it again. */
+/** Tests a restarted follower that requests a pre-vote from its leader before the leader has reconnected to it. */
 @Timeout(120)
 @RealTime
 @Full
@@ -33,7 +33,7 @@ class PreVoteTest {
     Path directory;
 
     @Test
-    void aLeaderGivesNoneAgainstItself() throws Exception {
+    void leaderDeniesPreVotes() throws Exception {
         try (Trio trio = new Trio(directory, b -> b).startAll()) {
             int leader = trio.leader();
             int away = trio.follower();
@@ -45,7 +45,8 @@ class PreVoteTest {
                     new PeerTransport(PeerTransportConfig.of(CLUSTER, away, new PeerAddress("127.0.0.1", 0)), book)) {
                 restarted.start();
                 Waiting.until("connected", () -> restarted.connect(leader));
-                for (int i = 0; i < ASKED; i++) { // all the time in which the leader still counts it among the living
+                for (int i = 0; i < ASKED; i++) {
+                    // covers the whole period in which the leader still considers it alive
                     assertThat(preVote(restarted, away, leader, status).getGranted())
                             .isFalse();
                     TimeUnit.MILLISECONDS.sleep(30);

@@ -14,13 +14,13 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The small files beside the log: the snapshot record and the members. */
+/** Tests the snapshot record file and the member registry file. */
 class RaftFilesTest {
     @TempDir
     Path directory;
 
     @Test
-    void snapshotRecordComesBack() throws Exception {
+    void snapshotRecordRoundTrips() throws Exception {
         Path file = directory.resolve("snapshot");
         SnapshotMeta meta = SnapshotMeta.newBuilder()
                 .setLastIncludedIndex(42)
@@ -35,7 +35,7 @@ class RaftFilesTest {
     }
 
     @Test
-    void everyFlippedBitOfASnapshotRecordIsSeen() throws Exception {
+    void detectsEveryBitFlipInSnapshotRecord() throws Exception {
         Path file = directory.resolve("snapshot");
         SnapshotRecord.write(
                 file,
@@ -56,7 +56,7 @@ class RaftFilesTest {
     }
 
     @Test
-    void registryKeepsWhatItLearns() throws Exception {
+    void registryPersistsAppliedEntries() throws Exception {
         Path file = directory.resolve("members");
         Member one = new Member(1, "one", new PeerAddress("host-1", 2380), false);
         Member two = new Member(2, "two", new PeerAddress("host-2", 2380), false);
@@ -75,7 +75,7 @@ class RaftFilesTest {
     }
 
     @Test
-    void damagedRegistryIsRefused() throws Exception {
+    void rejectsCorruptRegistry() throws Exception {
         Path file = directory.resolve("members");
         Member one = new Member(1, "one", new PeerAddress("host-1", 2380), false);
         MemberRegistry registry = MemberRegistry.open(file, new AddressBook(), one, List.of());

@@ -37,7 +37,7 @@ class RaftReplicationAloneTest {
     Path directory;
 
     @Test
-    void appliesWhatIsProposedInOneOrder() throws Exception {
+    void appliesProposalsInOrder() throws Exception {
         try (FileReplica replica = replica();
                 RaftReplication raft = started(replica, config().build())) {
             List<CompletableFuture<Long>> all = new ArrayList<>();
@@ -52,7 +52,7 @@ class RaftReplicationAloneTest {
                 last = index;
             }
             assertThat(replica.applied()).hasSize(500);
-            // Behind them all, if they were quicker, is the entry with which the leader begins its term.
+            // The leader's first entry of the term may come after all proposals if they were faster.
             assertThat(raft.readBarrier().get(60, TimeUnit.SECONDS))
                     .isBetween(last, last + 1)
                     .isEqualTo(replica.appliedIndex());
@@ -64,7 +64,7 @@ class RaftReplicationAloneTest {
     }
 
     @Test
-    void onlyAnotherVoterHasADatabaseToFetch() {
+    void canFetchSnapshotOnlyIfAnotherVoterExists() {
         for (boolean learner : List.of(true, false)) {
             Member other = new Member(8, "eight", new PeerAddress("127.0.0.1", 0), learner);
             try (RaftReplication raft = new RaftReplication(config().networked(true)
@@ -76,14 +76,14 @@ class RaftReplicationAloneTest {
     }
 
     @Test
-    void restartAppliesOnlyWhatTheDatabaseLacks() throws Exception {
+    void restartAppliesOnlyEntriesMissingFromDatabase() throws Exception {
         try (FileReplica replica = replica();
                 RaftReplication raft = started(replica, config().build())) {
             for (int i = 0; i < 20; i++) {
                 replica.propose(raft, "entry " + i).get(60, TimeUnit.SECONDS);
             }
         }
-        cutDatabase(10); // as after the loss of power: the newest commits of the database are gone
+        cutDatabase(10); // simulates a power failure that loses the database's newest commits
 
         try (FileReplica replica = replica();
                 RaftReplication raft = started(replica, config().build())) {
@@ -98,7 +98,7 @@ class RaftReplicationAloneTest {
     }
 
     @Test
-    void whatIsStagedGoesAtTheStartButForACopyThatMayBeGoneOnWith() throws Exception {
+    void startupClearsStagingExceptResumableDownload() throws Exception {
         Path staging = Files.createDirectories(directory.resolve("staging"));
         Path former = Files.createDirectories(directory.resolve("raft").resolve("staging"));
         Path kept = Files.write(staging.resolve(StagedCopy.NAME), new byte[1]);
@@ -117,7 +117,7 @@ class RaftReplicationAloneTest {
     }
 
     @Test
-    void restartDoesNotReadAgainWhatTheDatabaseHas() throws Exception {
+    void restartDoesNotReadAppliedEntriesFromDisk() throws Exception {
         try (FileReplica replica = replica();
                 RaftReplication raft = started(replica, config().build())) {
             List<CompletableFuture<Long>> all = new ArrayList<>();
@@ -134,12 +134,12 @@ class RaftReplicationAloneTest {
             replica.propose(raft, "after").get(60, TimeUnit.SECONDS);
 
             assertThat(replica.applied()).hasSize(1_001);
-            assertThat(disk.reads()).isLessThan(100); // entries would be read one by one
+            assertThat(disk.reads()).isLessThan(100); // a replay would read each of the 1,000 entries
         }
     }
 
     @Test
-    void tornTailOfTheLogIsCut() throws Exception {
+    void truncatesTornLogTail() throws Exception {
         try (FileReplica replica = replica();
                 RaftReplication raft = started(replica, config().build())) {
             replica.propose(raft, "kept").get(60, TimeUnit.SECONDS);
@@ -148,7 +148,7 @@ class RaftReplicationAloneTest {
         long end = endOfData(segment);
         try (RandomAccessFile file = new RandomAccessFile(segment.toFile(), "rw")) {
             file.seek(end);
-            file.write(new byte[] {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13}); // no record
+            file.write(new byte[] {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13}); // not a valid record
         }
 
         try (FileReplica replica = replica();
@@ -183,9 +183,9 @@ class RaftReplicationAloneTest {
         }
     }
 
-    /** One may be asked for while the engine takes a record by itself. */
+    /** A compaction may be requested while an automatic snapshot record is in progress. */
     @Test
-    void theLogIsCompactedWhileItIsBeingCompacted() throws Exception {
+    void concurrentCompactionsBothSucceed() throws Exception {
         RaftConfig config = config().logTailEntries(0).build();
         try (FileReplica replica = replica();
                 RaftReplication raft = started(replica, config)) {
@@ -200,7 +200,7 @@ class RaftReplicationAloneTest {
     }
 
     @Test
-    void snapshotRecordsComeByThemselves() throws Exception {
+    void writesSnapshotRecordAutomaticallyAfterEnoughEntries() throws Exception {
         RaftConfig config = config().logTailEntries(5).snapshotEntries(10).build();
         try (FileReplica replica = replica();
                 RaftReplication raft = started(replica, config)) {
@@ -211,9 +211,9 @@ class RaftReplicationAloneTest {
         }
     }
 
-    /** Few entries that are large would fill the disk before they were many. */
+    /** Large entries would fill the disk before the entry count is reached. */
     @Test
-    void snapshotRecordsComeForBytesToo() throws Exception {
+    void writesSnapshotRecordAutomaticallyAfterEnoughBytes() throws Exception {
         RaftConfig config = config().logSegmentBytes(1 << 16).build();
         String large = "x".repeat(1 << 15);
         try (FileReplica replica = replica();
@@ -231,7 +231,7 @@ class RaftReplicationAloneTest {
     }
 
     @Test
-    void refusesDatabaseThatLacksWhatTheLogHasDropped() throws Exception {
+    void rejectsDatabaseThatLacksCompactedEntries() throws Exception {
         RaftConfig config = config().logTailEntries(0).build();
         try (FileReplica replica = replica();
                 RaftReplication raft = started(replica, config)) {
@@ -249,7 +249,7 @@ class RaftReplicationAloneTest {
     }
 
     @Test
-    void refusesDatabaseOfALostLog() throws Exception {
+    void failsToStartIfLogWasLost() throws Exception {
         try (FileReplica replica = replica();
                 RaftReplication raft = started(replica, config().build())) {
             replica.propose(raft, "a").get(60, TimeUnit.SECONDS);
@@ -267,7 +267,7 @@ class RaftReplicationAloneTest {
     }
 
     @Test
-    void failingReplicaStopsTheMemberForGood() throws Exception {
+    void applyFailureStopsMemberPermanently() throws Exception {
         try (FileReplica replica = replica();
                 RaftReplication raft = started(replica, config().build())) {
             replica.propose(raft, "good").get(60, TimeUnit.SECONDS);
@@ -289,7 +289,7 @@ class RaftReplicationAloneTest {
     }
 
     @Test
-    void refusesBadProposals() throws Exception {
+    void rejectsInvalidProposals() throws Exception {
         try (FileReplica replica = replica();
                 RaftReplication raft =
                         started(replica, config().entryBytesMax(100).build())) {

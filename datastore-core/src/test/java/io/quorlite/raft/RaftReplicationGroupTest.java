@@ -39,7 +39,7 @@ class RaftReplicationGroupTest {
     Path directory;
 
     @Test
-    void allMembersApplyWhatAnyProposes() throws Exception {
+    void allMembersApplyProposalsFromAnyMember() throws Exception {
         try (Trio trio = new Trio(directory, b -> b).startAll()) {
             List<CompletableFuture<Long>> all = new ArrayList<>();
             for (int i = 0; i < 100; i++) {
@@ -59,9 +59,9 @@ class RaftReplicationGroupTest {
         }
     }
 
-    /** The engine's pool would be woken for each entry and each follower, and wake the event loop in its turn. */
+    /** SOFAJRaft's pool would otherwise be woken for each entry and follower, only to wake the event loop. */
     @Test
-    void replicatorsAreWokenWithoutTheEnginesPool() throws Exception {
+    void wakesReplicatorsWithoutSofaJraftPool() throws Exception {
         try (Trio trio = new Trio(directory, b -> b).startAll()) {
             int leader = trio.leader();
             trio.replica(leader).propose(trio.raft(leader), "first").get(60, TimeUnit.SECONDS);
@@ -82,7 +82,7 @@ class RaftReplicationGroupTest {
     }
 
     @Test
-    void followersAskTheLeader() throws Exception {
+    void followerForwardsRequestToLeader() throws Exception {
         try (Trio trio = new Trio(directory, b -> b).startAll()) {
             byte[] answer = trio.raft(trio.follower())
                     .askLeader("why".getBytes(StandardCharsets.UTF_8))
@@ -144,7 +144,7 @@ class RaftReplicationGroupTest {
     }
 
     @Test
-    void barrierFailsWhereTheLeaderHasNoMajority() throws Exception {
+    void barrierFailsIfLeaderHasNoQuorum() throws Exception {
         try (Trio trio = new Trio(directory, b -> b).startAll()) {
             int leader = trio.leader();
             trio.stop(leader % 3 + 1);
@@ -156,20 +156,20 @@ class RaftReplicationGroupTest {
                     .isInstanceOf(ExecutionException.class)
                     .hasCauseInstanceOf(ReplicationException.class);
             Waiting.until("stepped down", () -> !trio.raft(leader).status().isLeader());
-            // While it steps down it may say that the leader changed.
+            // While the leader steps down, the error may still be LEADER_CHANGED.
             Waiting.until("says that there is no leader", () -> {
                 CompletableFuture<Long> next = trio.raft(leader).readBarrier();
                 return next.handle((index, refusal) -> String.valueOf(refusal).contains("no leader"))
                         .orTimeout(60, TimeUnit.SECONDS)
                         .join();
             });
-            // Told in its turn, by the thread that applies.
+            // The apply thread reports the loss of leadership asynchronously.
             Waiting.until("told", () -> trio.replica(leader).events.contains("lost"));
         }
     }
 
     @Test
-    void deposedLeaderAnswersNoBarrierAndKnowsNoOutcome() throws Exception {
+    void deposedLeaderFailsBarriersAndReportsUnknownOutcome() throws Exception {
         try (Trio trio = new Trio(directory, b -> b).startAll()) {
             int old = trio.leader();
             trio.cutOff(old);
@@ -192,9 +192,9 @@ class RaftReplicationGroupTest {
         }
     }
 
-    /** That it does not take an election timeout is the promise; it takes a hundredth of it. */
+    /** Asserts only that failover takes less than an election timeout; it typically takes a hundredth of that. */
     @Test
-    void leaderWhoseProcessEndedIsNotWaitedFor() throws Exception {
+    void replacesDeadLeaderBeforeElectionTimeout() throws Exception {
         Duration electionTimeout = Duration.ofSeconds(6);
         try (Trio trio = new Trio(directory, b -> b.electionTimeout(electionTimeout)).startAll()) {
             int old = trio.leader();
@@ -209,7 +209,7 @@ class RaftReplicationGroupTest {
     }
 
     @Test
-    void writesGoOnWhileMembersAreCutOffOneAfterTheOther() throws Exception {
+    void writesContinueWhileSuccessiveLeadersArePartitioned() throws Exception {
         try (Trio trio = new Trio(directory, b -> b.logTailEntries(0).snapshotEntries(20)).startAll()) {
             Set<String> acknowledged = new HashSet<>();
             for (int round = 0; round < 4; round++) {
@@ -235,9 +235,12 @@ class RaftReplicationGroupTest {
         }
     }
 
-    /** A leader skips what its database had at its start, and still has all of it for others. */
+    /**
+     * A restarted leader skips the data of already applied entries when replaying, but must still send that data to
+     * followers.
+     */
     @Test
-    void laggingMemberIsSentWhatItsLeaderHadAppliedBeforeItStarted() throws Exception {
+    void restartedLeaderReplicatesEntriesItHadAlreadyApplied() throws Exception {
         try (Trio trio = new Trio(directory, b -> b).startAll()) {
             int lagging = trio.follower();
             trio.stop(lagging);
@@ -265,7 +268,7 @@ class RaftReplicationGroupTest {
     }
 
     @Test
-    void lastMemberLeftCanBeMadeAGroupOfItsOwn() throws Exception {
+    void lastSurvivorCanBecomeSingleNodeCluster() throws Exception {
         try (Trio trio = new Trio(directory, b -> b).startAll()) {
             int survivor = trio.leader();
             trio.replica(survivor).propose(trio.raft(survivor), "before").get(60, TimeUnit.SECONDS);
@@ -281,7 +284,8 @@ class RaftReplicationGroupTest {
             proposeUntilApplied(trio.replica(survivor), trio.raft(survivor), "alone", new HashSet<>());
 
             assertThat(trio.replica(survivor).applied()).hasSize(2).startsWith("before");
-            Waiting.until("alone", () -> trio.raft(survivor).members().size() == 1); // told after what was applied
+            // the membership is updated after the entries are applied
+            Waiting.until("alone", () -> trio.raft(survivor).members().size() == 1);
             assertThat(trio.raft(survivor).members()).extracting(Member::id).containsExactly((long) survivor);
             assertThat(barrier(trio.raft(survivor)))
                     .isEqualTo(trio.replica(survivor).appliedIndex());
@@ -289,7 +293,7 @@ class RaftReplicationGroupTest {
     }
 
     @Test
-    void laggingMemberIsSentTheDatabase() throws Exception {
+    void laggingMemberInstallsSnapshot() throws Exception {
         try (Trio trio = new Trio(directory, b -> b.logTailEntries(0)).startAll()) {
             int lagging = trio.follower();
             trio.stop(lagging);
@@ -312,7 +316,7 @@ class RaftReplicationGroupTest {
             proposeUntilApplied(trio.replica(lagging), trio.raft(lagging), "from it", new HashSet<>());
             Waiting.until("copies are gone", () -> staged(lagging) == 0 && staged(leader) == 0);
 
-            // What it was sent also starts.
+            // The member can also restart from the installed snapshot.
             trio.stop(lagging);
             trio.start(lagging);
             proposeUntilApplied(trio.replica(lagging), trio.raft(lagging), "again", new HashSet<>());
@@ -321,7 +325,7 @@ class RaftReplicationGroupTest {
     }
 
     @Test
-    void newcomerBecomesLearnerThenVoterThenLeaves() throws Exception {
+    void joiningMemberBecomesLearnerThenVoterThenIsRemoved() throws Exception {
         try (Trio trio = new Trio(directory, b -> b.logTailEntries(0)).startAll()) {
             int leader = trio.leader();
             trio.replica(leader).propose(trio.raft(leader), "a").get(60, TimeUnit.SECONDS);
@@ -384,7 +388,7 @@ class RaftReplicationGroupTest {
         return true;
     }
 
-    /** A barrier, asked again while leaders change. */
+    /** Returns a read index, retrying during leader changes. */
     private static long barrier(Replication raft) throws Exception {
         long deadline = System.nanoTime() + RETRY_NANOS_MAX;
         while (true) {
@@ -400,7 +404,8 @@ class RaftReplicationGroupTest {
     }
 
     /**
-     * Proposes until it is applied. Only refused proposals are made again; one of unknown outcome under another name.
+     * Proposes until an entry is applied, and returns its index. Each retry uses a different text, because the previous
+     * attempt may still commit.
      */
     private static long proposeUntilApplied(
             FileReplica replica, Replication raft, String text, Set<String> acknowledged) throws Exception {

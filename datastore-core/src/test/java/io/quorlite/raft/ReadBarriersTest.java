@@ -18,9 +18,9 @@ import org.junit.jupiter.api.Test;
 @RealTime
 @SafetyVerdict
 class ReadBarriersTest {
-    /** One that has ended takes entries no more than one that has not begun. */
+    /** A node that was never started rejects entries just like a stopped one, and stands in for it here. */
     @Test
-    void aBarrierThatMeetsTheEndOfItsNodeWhileMembersChangeIsRefused() throws Exception {
+    void barrierDuringMembershipChangeFailsIfNodeIsStopped() throws Exception {
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
         try {
             Leadership leadership = new Leadership(view -> {});

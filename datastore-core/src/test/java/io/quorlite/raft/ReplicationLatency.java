@@ -10,9 +10,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Measures, with three members in this process and one request in flight: a write at the leader, how much later the
- * followers apply it, a write through a follower, and read barriers. A tool to run by hand, not a test: its figures
- * depend on the machine.
+ * Measures latencies with three members in one process and one request in flight: a write on the leader, the followers'
+ * apply lag, a write through a follower, and read barriers. A manual tool, not a test, because the results depend on
+ * the machine.
  */
 final class ReplicationLatency {
     private static final int WARM_UP = 2_000;
@@ -37,7 +37,7 @@ final class ReplicationLatency {
                 Files.delete(file);
             }
         }
-        System.exit(0); // the engine's shared pools keep threads
+        System.exit(0); // SOFAJRaft's shared pools keep threads alive
     }
 
     private static void writes(Trio trio, int leader, int writer, String what, int count) throws Exception {

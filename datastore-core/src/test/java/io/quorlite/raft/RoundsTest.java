@@ -16,7 +16,7 @@ class RoundsTest {
     });
 
     @Test
-    void whoeverAsksDuringARoundGetsTheNextOne() {
+    void callersArrivingDuringRoundGetNextRound() {
         CompletableFuture<Integer> first = rounds.join();
         CompletableFuture<Integer> second = rounds.join();
         CompletableFuture<Integer> third = rounds.join();
@@ -34,7 +34,7 @@ class RoundsTest {
     }
 
     @Test
-    void failedRoundFailsThoseItServedOnly() {
+    void failedRoundFailsOnlyItsOwnCallers() {
         CompletableFuture<Integer> first = rounds.join();
         CompletableFuture<Integer> second = rounds.join();
 
@@ -46,12 +46,12 @@ class RoundsTest {
     }
 
     @Test
-    void roundGivenUpMakesWayForTheNext() {
+    void failingCurrentRoundStartsNextRound() {
         CompletableFuture<Integer> first = rounds.join();
         CompletableFuture<Integer> second = rounds.join();
 
         rounds.failCurrent(new IllegalStateException("leader changed"));
-        begun.get(0).complete(1); // its answer comes late
+        begun.get(0).complete(1); // the result arrives too late
 
         assertThat(first).isCompletedExceptionally();
         assertThat(begun).hasSize(2);

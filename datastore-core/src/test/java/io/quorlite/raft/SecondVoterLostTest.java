@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A group of one that grows, whose second voter goes away while it is given its vote, for longer than an election
+ * Tests a single-node cluster whose second member becomes unreachable during its promotion, for longer than an election
  * timeout.
  */
 @Timeout(180)
@@ -31,7 +31,7 @@ class SecondVoterLostTest {
     private final CountDownLatch cutOff = new CountDownLatch(1);
 
     @Test
-    void whoLedAloneLeadsAgainWhenTheSecondVoterIsBack() throws Exception {
+    void clusterElectsLeaderAfterSecondVoterReturns() throws Exception {
         Member first = Trio.newMember(1);
         Member second = Trio.newMember(2);
         try (Trio pair = new Trio(directory, b -> b.networked(true))) {
@@ -58,7 +58,7 @@ class SecondVoterLostTest {
         }
     }
 
-    /** Its log does not sync the configuration that needs two majorities, so it never acknowledges it. */
+    /** Blocks the second member's sync of the joint configuration, so that the member never acknowledges it. */
     private boolean hold(RaftReplication second) {
         if (second.member() != null && isJoint(second)) {
             try {

@@ -21,8 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A leader whose connections stand and on which nothing comes, as where it, or who should hear it, gets no time on its
- * processor.
+ * Tests a leader whose connections stay open but carry no data, as if the leader or its followers were starved of CPU.
  */
 @Full
 @RealTime
@@ -69,7 +68,7 @@ class SilentLeaderTest {
     }
 
     @Test
-    void leadsOnAfterTwoElectionTimeoutsAndIsReplacedInTheEnd() throws Exception {
+    void silentLeaderSurvivesTwoElectionTimeoutsButIsEventuallyReplaced() throws Exception {
         Waiting.until(
                 "a leader all know",
                 () -> rafts.stream()

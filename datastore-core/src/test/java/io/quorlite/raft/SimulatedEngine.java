@@ -26,7 +26,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** A member on the real engine, its log and votes on a disk in memory that loses what was not synced. */
+/** A real SOFAJRaft member whose log and vote are on an in-memory disk that loses unsynced writes. */
 final class SimulatedEngine {
     private static final long CLOSE_SECONDS_MAX = 60;
 
@@ -75,7 +75,7 @@ final class SimulatedEngine {
         return life != null;
     }
 
-    /** Whether it runs and has met the end of its power. */
+    /** Returns whether the member was started and has since hit a power failure or fatal error. */
     boolean isDead() {
         Life now = life;
         return now != null && now.dead;
@@ -89,7 +89,7 @@ final class SimulatedEngine {
         return now.raft;
     }
 
-    /** Starts; where the power fails again meanwhile, it is dead. */
+    /** Starts the member. It is marked dead if the power fails during startup. */
     void start() {
         RaftConfig config = RaftConfig.builder(directory, 77, self)
                 .initialMembers(initial)
@@ -117,18 +117,18 @@ final class SimulatedEngine {
         }
     }
 
-    /** The power fails with the {@code changes}-th change of the disk from now. */
+    /** Schedules a power failure at the {@code changes}-th disk change from now. */
     void losePowerIn(long changes) {
         disk.losePowerIn(changes);
     }
 
-    /** The next sync of log or votes fails, after which the member must stop. */
+    /** Makes the next sync of the log or vote fail, after which the member must stop. */
     void failNextSync() {
         syncFails = true;
         disk.failNextForce();
     }
 
-    /** Ends a process without its disk hearing of it, and brings the power back. */
+    /** Kills the member without letting it write to disk, then restores power. */
     void crash(Random random) {
         Life ending = life;
         if (ending == null) {
@@ -194,7 +194,7 @@ final class SimulatedEngine {
         });
     }
 
-    /** Asks for a barrier and sees whether it covers what was acknowledged before. */
+    /** Requests a read index and checks that it covers all previously acknowledged writes. */
     void read() {
         Life now = life;
         if (now == null || now.dead) {
@@ -208,7 +208,7 @@ final class SimulatedEngine {
         });
     }
 
-    /** One process: what the log drives from a start to the end. */
+    /** The replica of one process run, from start to crash or stop. */
     private final class Life implements Replica {
         private final RaftReplication raft;
         private volatile boolean dead;
@@ -243,7 +243,7 @@ final class SimulatedEngine {
                 record.applied(id(), entry);
                 state.append(entry);
                 String text = EngineRecord.text(entry);
-                if (text.startsWith("n" + id() + "-")) { // whoever proposes waits for what is applied there
+                if (text.startsWith("n" + id() + "-")) { // a proposal is acknowledged when its own member applies it
                     record.acknowledged(text, entry.index());
                 }
             }

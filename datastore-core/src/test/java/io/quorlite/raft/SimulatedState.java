@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * The database of a member under the engine: the entries it applied, of which some may be lost with the power.
+ * A simulated member's database: the applied entries, whose unsynced suffix may be lost in a power failure.
  * Thread-safe.
  */
 final class SimulatedState {

@@ -11,7 +11,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Transports over which a copied database comes slowly, chunk by chunk, and which count the chunks asked for. */
+/** Creates transports that delay each snapshot chunk and count the requested chunks. */
 final class SlowCopies implements RaftPorts.Transports {
     final AtomicInteger chunks = new AtomicInteger();
     private final Executor later;

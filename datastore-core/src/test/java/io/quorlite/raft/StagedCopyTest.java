@@ -10,10 +10,10 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class StagedCopyTest {
-    /** As one in memory that was given no size, it says that nothing is free. */
+    /** {@code /proc} reports no free space, like an in-memory file system without a size limit. */
     @Test
     @EnabledOnOs(OS.LINUX)
-    void aFileSystemWithoutASizeTakesCopies(@TempDir Path directory) throws IOException {
+    void acceptsSnapshotOnFileSystemWithoutSize(@TempDir Path directory) throws IOException {
         new StagedCopy(Path.of("/proc")).requireRoom(1 << 20);
 
         assertThatThrownBy(() -> new StagedCopy(directory).requireRoom(Long.MAX_VALUE / 2))

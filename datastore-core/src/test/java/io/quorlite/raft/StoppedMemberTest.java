@@ -24,9 +24,9 @@ class StoppedMemberTest {
     @TempDir
     Path directory;
 
-    /** As a leader is that loses power: the others had the entries on their disks, and it had applied them. */
+    /** Simulates a leader that loses power after applying entries that only its followers had synced. */
     @Test
-    void aDatabaseAheadOfItsLogLosesNothing() throws Exception {
+    void forcingSingleNodeKeepsDatabaseThatIsAheadOfLog() throws Exception {
         Member self = self();
         long applied;
         long term;
@@ -62,7 +62,7 @@ class StoppedMemberTest {
 
     @Test
     @Full
-    void everythingInTheLogIsCommittedAlsoWhatTheDatabaseLacks() throws Exception {
+    void forcingSingleNodeKeepsWholeLogAndCanBeRepeated() throws Exception {
         Member self = self();
         try (Trio trio = new Trio(directory, b -> b).startAll()) {
             int leader = trio.leader();
@@ -80,7 +80,7 @@ class StoppedMemberTest {
             assertThat(stopped.position().members()).hasSize(3);
 
             stopped.becomeSurvivor(0, 0);
-            stopped.becomeSurvivor(0, 0); // once more, as after a crash
+            stopped.becomeSurvivor(0, 0); // repeated, as after a crash
 
             assertThat(stopped.position().lastIndex()).isEqualTo(last + 4);
             assertThat(stopped.position().members()).extracting(Member::id).containsExactly((long) leader);

@@ -13,7 +13,7 @@ import java.util.Objects;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Members 1, 2 and 3 of a group in this process, each on a loopback port with a directory of its own. */
+/** A cluster of members 1, 2 and 3 in one process, each with its own loopback port and directory. */
 final class Trio implements AutoCloseable {
     private final Path directory;
     private final UnaryOperator<RaftConfig.Builder> settings;
@@ -33,7 +33,9 @@ final class Trio implements AutoCloseable {
         return new Member(id, "n" + id, new PeerAddress("127.0.0.1", FreePorts.drawOne()), false);
     }
 
-    /** Where one does not start, none is left: it would be in the way of later tests. */
+    /**
+     * Starts all members and waits for a leader. On failure, stops them all so that they do not disturb later tests.
+     */
     Trio startAll() throws IOException {
         boolean started = false;
         try {
@@ -58,7 +60,9 @@ final class Trio implements AutoCloseable {
         start(self, initial, Disk.local());
     }
 
-    /** @param disk holds its log and votes */
+    /**
+     * @param disk stores the member's log and vote
+     */
     void start(Member self, List<Member> initial, Disk disk) throws IOException {
         start(self, initial, new RaftPorts(disk, RaftPorts.REAL.transports(), RaftPorts.REAL.timers()));
     }
@@ -74,13 +78,13 @@ final class Trio implements AutoCloseable {
         rafts[id].start(replicas[id]);
     }
 
-    /** Stops a member; its transport goes away without a word to the others. */
+    /** Stops a member and closes its replica. */
     void stop(int id) throws IOException {
         rafts[id].close();
         replicas[id].close();
     }
 
-    /** Cuts all connections of a member, in both directions, for good. It runs on until it is stopped. */
+    /** Permanently closes a member's connections in both directions. The member keeps running until it is stopped. */
     void cutOff(int id) {
         Objects.requireNonNull(rafts[id].transport()).close();
     }
@@ -97,7 +101,7 @@ final class Trio implements AutoCloseable {
         return replicas[id];
     }
 
-    /** Waits for a member that leads, and that all running ones know. */
+    /** Waits until the given members (by default all three) agree on a leader, and returns its ID. */
     int leader(int... running) {
         int[] ids = running.length == 0 ? new int[] {1, 2, 3} : running;
         Waiting.until("a leader all know", () -> agreedLeader(ids) != null);

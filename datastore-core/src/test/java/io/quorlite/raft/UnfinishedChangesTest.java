@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Changes of members whose leader went away between two steps. */
+/** Tests membership changes that a leader change interrupted between two steps. */
 @Timeout(180)
 @Full
 @RealTime
@@ -30,7 +30,7 @@ class UnfinishedChangesTest {
     Path directory;
 
     @Test
-    void aMemberTakenOutToChangeItsVoteIsPutBack() throws Exception {
+    void newLeaderAddsBackLearnerOfInterruptedPromotion() throws Exception {
         try (Trio trio = new Trio(directory, b -> b).startAll()) {
             int leader = trio.leader();
             addLearner(trio, leader);
@@ -52,7 +52,8 @@ class UnfinishedChangesTest {
                     "promoted",
                     () -> !trio.raft(next)
                             .changeMember(
-                                    new MemberChange.Promote(4)) // refused while the other change is being finished
+                                    // rejected while the interrupted change is being finished
+                                    new MemberChange.Promote(4))
                             .handle((done, failure) -> failure)
                             .orTimeout(60, TimeUnit.SECONDS)
                             .thenApply(Objects::nonNull)
@@ -64,7 +65,7 @@ class UnfinishedChangesTest {
     }
 
     @Test
-    void aMemberWhoseRemovalHadBegunIsRemoved() throws Exception {
+    void newLeaderFinishesInterruptedRemoval() throws Exception {
         try (Trio trio = new Trio(directory, b -> b).startAll()) {
             int leader = trio.leader();
             addLearner(trio, leader);
@@ -90,7 +91,7 @@ class UnfinishedChangesTest {
         trio.raft(leader).changeMember(new MemberChange.AddLearner(newcomer)).get(60, TimeUnit.SECONDS);
     }
 
-    /** The steps before the last, as the leader would have made them. */
+    /** Performs all steps of a change except the last: records the member's state and removes the learner. */
     private static void begin(Trio trio, int leader, Standing standing) throws Exception {
         RaftMember member = Objects.requireNonNull(trio.raft(leader).member());
         PeerId learner = PeerIds.of(4);

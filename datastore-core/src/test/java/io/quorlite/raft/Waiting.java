@@ -2,7 +2,7 @@ package io.quorlite.raft;
 
 import java.util.function.BooleanSupplier;
 
-/** Waits for a level, with a deadline that only a broken test meets. */
+/** Polls until a condition holds, with a deadline that only a failing test reaches. */
 final class Waiting {
     private static final long NANOS_MAX = 60_000_000_000L;
 

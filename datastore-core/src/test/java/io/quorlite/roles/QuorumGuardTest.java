@@ -25,7 +25,7 @@ class QuorumGuardTest {
     }
 
     @Test
-    void letsGoWhatTheQuorumDoesNotNeed() {
+    void allowsActionsThatKeepQuorum() {
         assertThat(refusal(REMOVE, 3, "1 voter leader", "2 voter", "3 voter offline"))
                 .isEmpty();
         assertThat(refusal(DEMOTE, 2, "1 voter leader", "2 voter", "3 voter")).isEmpty();
@@ -36,7 +36,7 @@ class QuorumGuardTest {
     }
 
     @Test
-    void aVoterThatIsShutOutIsStillCounted() {
+    void shutOutVoterStillCountsTowardQuorumSize() {
         assertThat(refusal(SHUT_OUT, 3, "1 voter leader", "2 voter offline", "3 voter"))
                 .contains("Refused: shutting out n3 would leave 1 of 2 needed voters alive. Bring n2 back,"
                         + " or add a node first. To override: --force (may lose quorum).");
@@ -52,14 +52,14 @@ class QuorumGuardTest {
     }
 
     @Test
-    void knowsThatTwoVotersTolerateNoFailure() {
+    void refusesToStopOneOfTwoVoters() {
         assertThat(refusal(STOP, 2, "1 voter leader", "2 voter"))
                 .hasValueSatisfying(text ->
                         assertThat(text).startsWith("Refused: stopping n2 would leave 1 of 2 needed voters alive. "));
     }
 
     @Test
-    void keepsTheOnlyCopyAndTheOnlyVoter() {
+    void refusesToRemoveOnlyMemberOrDemoteOnlyVoter() {
         assertThat(refusal(REMOVE, 1, "1 voter leader"))
                 .hasValueSatisfying(text -> assertThat(text).contains("the only copy of the data"));
         assertThat(refusal(DEMOTE, 1, "1 voter leader", "2 spare"))
@@ -67,7 +67,7 @@ class QuorumGuardTest {
     }
 
     @Test
-    void saysThatNothingCanBeDecidedWithoutAMajority() {
+    void refusesMembershipChangeWithoutQuorum() {
         assertThat(refusal(REMOVE, 2, "1 voter leader", "2 voter offline", "3 spare"))
                 .contains("Refused: 1 of 2 needed voters are alive, so that no change of members can be decided."
                         + " Bring n2 back, or see: node-agent recover force-single");

@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorlite.mvcc.Bytes;
 import org.junit.jupiter.api.Test;
 
-/** What the cluster keeps of roles survives being written down. */
+/** Tests the encoding of role targets and member attributes. */
 class RecordsOfRolesTest {
     @Test
-    void targetsAreReadAsTheyWereWritten() {
+    void targetsRoundTrip() {
         RoleTargets targets = new RoleTargets(5, 2);
 
         assertThat(RoleTargets.decode(targets.encode())).isEqualTo(targets);
@@ -17,14 +17,14 @@ class RecordsOfRolesTest {
     }
 
     @Test
-    void targetsThatCannotBeAreRefused() {
+    void rejectsInvalidTargets() {
         for (String text : new String[] {"", "voters=5", "voters=4\nstandbys=2\n", "voters=x\nstandbys=2\n"}) {
             assertThatThrownBy(() -> RoleTargets.decode(Bytes.utf8(text))).isInstanceOf(IllegalArgumentException.class);
         }
     }
 
     @Test
-    void attributesAreReadAsTheyWereWritten() {
+    void attributesRoundTrip() {
         MemberAttributes attributes = new MemberAttributes("zone=b", 3, Role.STANDBY, Role.VOTER, true, true, true);
 
         assertThat(MemberAttributes.decode(attributes.encode())).isEqualTo(attributes);
@@ -32,13 +32,13 @@ class RecordsOfRolesTest {
     }
 
     @Test
-    void aFailureDomainCannotBringOtherAttributesAlong() {
+    void rejectsLineBreakInFailureDomain() {
         assertThatThrownBy(() -> new MemberAttributes("a\ndraining=true", 0, Role.SPARE, null, false, false, false))
                 .isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
-    void anArrivedMemberJoinsNoMore() {
+    void labellingClearsJoiningFlag() {
         MemberAttributes joining = new MemberAttributes("a", 3, Role.SPARE, Role.VOTER, true, true, true);
 
         assertThat(joining.labelled(Role.STANDBY))

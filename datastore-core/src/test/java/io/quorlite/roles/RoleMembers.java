@@ -4,7 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Members in few words: {@code "1 voter leader", "2 spare offline zone=b weight=3 wish=voter"}. */
+/**
+ * Parses members from short descriptions such as {@code "1 voter leader", "2 spare offline zone=b weight=3
+ * wish=voter"}.
+ */
 final class RoleMembers {
     private RoleMembers() {}
 
@@ -48,7 +51,7 @@ final class RoleMembers {
                 .orElse(otherwise);
     }
 
-    /** The members after a change, of which one that joins has arrived. */
+    /** Returns the members after a role change, which also clears that member's joining state. */
     static List<RoleMember> after(List<RoleMember> members, RoleChange change) {
         return members.stream()
                 .map(m -> m.id() == change.memberId() ? with(m, change.role(), m.leader()) : m)

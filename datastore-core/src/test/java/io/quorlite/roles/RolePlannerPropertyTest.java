@@ -19,12 +19,12 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.lifecycle.AddLifecycleHook;
 
-/** Over random groups: no step is unsafe, every plan ends, and where it ends is as good as it can be. */
+/** Checks on random clusters that every step is safe, and that every plan terminates in the best achievable state. */
 @AddLifecycleHook(ShareOfTries.class)
 @Full
 @SingleJdk
 class RolePlannerPropertyTest {
-    /** For nine members: each is promoted and demoted once at most in a swap, and labelled twice. */
+    /** Enough for nine members: each is promoted and demoted at most once in a swap, and relabelled twice. */
     private static final int STEPS_MAX = 40;
 
     private static final int TRIES = 20_000;
@@ -53,12 +53,12 @@ class RolePlannerPropertyTest {
     }
 
     @Property(tries = TRIES, edgeCases = EdgeCasesMode.NONE)
-    void everyPlanComesToRest(@ForAll("groups") List<RoleMember> group, @ForAll("targets") RoleTargets targets) {
+    void everyPlanTerminates(@ForAll("groups") List<RoleMember> group, @ForAll("targets") RoleTargets targets) {
         assertThat(RolePlanner.next(rest(group, targets), targets)).isEmpty();
     }
 
     @Property(tries = TRIES, edgeCases = EdgeCasesMode.NONE)
-    void targetsAreMetWhereThereAreMembersForThem(
+    void meetsTargetsIfEnoughMembersExist(
             @ForAll("groups") List<RoleMember> group, @ForAll("targets") RoleTargets targets) {
         if (!healthyMajority(group)) {
             return;
@@ -70,13 +70,12 @@ class RolePlannerPropertyTest {
                 rest.stream().filter(m -> !votes(m) && healthy(m) && mayVote(m)).toList();
         boolean full = count(rest, RolePlannerPropertyTest::votes) == RolePlanner.VOTERS_MAX;
         if (full && goodVoters < targets.voters()) {
-            // Nobody can be promoted as long as nobody can be demoted.
+            // At the voter limit, no promotion is possible unless a voter can be demoted.
             assertThat(rest)
                     .filteredOn(m -> votes(m) && !(m.online() && mayVote(m)) && !m.leader())
                     .allMatch(m -> unused.isEmpty() || !demotable(rest, m));
         } else if (goodVoters < targets.voters()) {
-            // One of a kind is left over rather than an even number made, and none where offline voters are of the
-            // number.
+            // One candidate may stay unused to avoid an even number of voters, but not while a voter is offline.
             assertThat(unused).as("%s", rest).hasSizeLessThanOrEqualTo(1);
             long named = count(rest, m -> votes(m) && mayVote(m));
             assertThat(unused.isEmpty() || named % 2 == 1 && goodVoters == named)
@@ -100,14 +99,14 @@ class RolePlannerPropertyTest {
     }
 
     @Property(tries = TRIES, edgeCases = EdgeCasesMode.NONE)
-    void noVoterCouldMoveToAFailureDomainWithFewer(
+    void votersAreBalancedAcrossFailureDomains(
             @ForAll("groups") List<RoleMember> group, @ForAll("targets") RoleTargets targets) {
         if (!healthyMajority(group)) {
             return;
         }
         List<RoleMember> rest = rest(group, targets);
         if (count(rest, RolePlannerPropertyTest::votes) == RolePlanner.VOTERS_MAX) {
-            return; // somebody would have to go first, whom the quorum may need
+            return; // a voter would have to be demoted first, and the quorum may need it
         }
         List<RoleMember> movable = rest.stream()
                 .filter(m -> votes(m) && m.online() && mayVote(m) && !m.leader() && m.wish() == null)
@@ -125,7 +124,7 @@ class RolePlannerPropertyTest {
     }
 
     @Property(tries = TRIES, edgeCases = EdgeCasesMode.NONE)
-    void wishesAreRespectedAsFarAsTheQuorumAllows(
+    void respectsPinnedRolesAsFarAsQuorumAllows(
             @ForAll("groups") List<RoleMember> group, @ForAll("targets") RoleTargets targets) {
         if (!healthyMajority(group)) {
             return;
@@ -146,7 +145,7 @@ class RolePlannerPropertyTest {
         }
     }
 
-    /** Where all changes lead, those of leadership included. */
+    /** Applies all role changes and leadership transfers, and returns the final state. */
     private static List<RoleMember> rest(List<RoleMember> group, RoleTargets targets) {
         List<RoleMember> now = group;
         List<Object> steps = new ArrayList<>();
@@ -166,7 +165,7 @@ class RolePlannerPropertyTest {
         throw new AssertionError(steps + " from " + group);
     }
 
-    // The rules once more, written down apart from the planner's.
+    // The rules, restated independently of the planner.
 
     private static boolean votes(RoleMember m) {
         return m.role() == Role.VOTER;
@@ -214,7 +213,7 @@ class RolePlannerPropertyTest {
                 .as(RoleTargets::new);
     }
 
-    /** One to nine members, the first of which leads and is well, as far as it knows. */
+    /** Generates one to nine members. The first is the leader, and is online and caught up. */
     @Provide
     Arbitrary<List<RoleMember>> groups() {
         Arbitrary<Boolean> mostly = Arbitraries.of(true, true, true, true, false);

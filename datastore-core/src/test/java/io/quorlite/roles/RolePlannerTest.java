@@ -13,7 +13,7 @@ class RolePlannerTest {
     private static final RoleTargets THREE_AND_ONE = new RoleTargets(3, 1);
     private static final RoleTargets FIVE = new RoleTargets(5, 0);
 
-    /** The whole plan as {@code id role} of each step; fails if it does not come to rest. */
+    /** Returns all steps of the plan as {@code id role} strings. Fails if the plan does not terminate. */
     private static List<String> plan(RoleTargets targets, List<RoleMember> members) {
         List<String> steps = new ArrayList<>();
         List<RoleMember> now = members;
@@ -38,7 +38,7 @@ class RolePlannerTest {
     }
 
     @Test
-    void growsFromOneMemberByOnesThatHaveCaughtUp() {
+    void assignsRolesToJoiningMembersOnceCaughtUp() {
         assertThat(plan(THREE_AND_ONE, "1 voter leader", "2 spare joining lagging"))
                 .isEmpty();
         assertThat(plan(THREE_AND_ONE, "1 voter leader", "2 spare joining")).containsExactly("2 VOTER");
@@ -47,7 +47,7 @@ class RolePlannerTest {
         assertThat(plan(THREE_AND_ONE, "1 voter leader", "2 voter", "3 voter", "4 spare joining"))
                 .containsExactly("4 STANDBY");
         assertThat(plan(THREE_AND_ONE, "1 voter leader", "2 voter", "3 voter", "4 standby", "5 spare joining"))
-                .containsExactly("5 SPARE"); // it stays what it is, but joins no more
+                .containsExactly("5 SPARE"); // same role; only the joining state is cleared
     }
 
     @Test
@@ -61,13 +61,13 @@ class RolePlannerTest {
     }
 
     @Test
-    void replacesAnOfflineVoterBeforeItLosesItsVote() {
+    void promotesReplacementBeforeDemotingOfflineVoter() {
         assertThat(plan(THREE_AND_ONE, "1 voter leader", "2 voter offline", "3 voter", "4 standby", "5 spare"))
                 .containsExactly("4 VOTER", "2 SPARE", "5 STANDBY");
     }
 
     @Test
-    void prefersAStandbyToASpareAndALighterMemberToAHeavierOne() {
+    void prefersStandbyToSpareAndLowerWeightToHigher() {
         assertThat(plan(THREE_AND_ONE, "1 voter leader", "2 voter", "3 spare", "4 standby weight=9"))
                 .containsExactly("4 VOTER", "3 STANDBY");
         assertThat(plan(THREE_AND_ONE, "1 voter leader", "2 voter", "3 spare weight=2", "4 spare weight=1"))
@@ -75,7 +75,7 @@ class RolePlannerTest {
     }
 
     @Test
-    void leavesTheVoteToAnOfflineVoterThatNobodyCanReplace() {
+    void keepsOfflineVoterWithoutReplacement() {
         assertThat(plan(THREE_AND_ONE, "1 voter leader", "2 voter offline", "3 voter"))
                 .isEmpty();
         assertThat(plan(THREE_AND_ONE, "1 voter leader", "2 voter offline", "3 voter", "4 spare lagging"))
@@ -87,7 +87,7 @@ class RolePlannerTest {
     }
 
     @Test
-    void givesAVoterThatComesBackTheRoleThatIsFree() {
+    void returningFormerVoterBecomesStandbyOnlyIfOneIsNeeded() {
         assertThat(plan(THREE_AND_ONE, "1 voter leader", "2 spare", "3 voter", "4 voter", "5 spare offline"))
                 .containsExactly("2 STANDBY");
         assertThat(plan(THREE_AND_ONE, "1 voter leader", "2 spare", "3 voter", "4 voter", "5 standby"))
@@ -95,7 +95,7 @@ class RolePlannerTest {
     }
 
     @Test
-    void touchesNothingWithoutAMajorityThatIsOnlineAndCaughtUp() {
+    void changesNothingWithoutHealthyQuorum() {
         assertThat(plan(THREE_AND_ONE, "1 voter leader", "2 voter offline", "3 spare"))
                 .isEmpty();
         assertThat(plan(THREE_AND_ONE, "1 voter leader", "2 voter offline", "3 voter lagging", "4 standby"))
@@ -103,7 +103,7 @@ class RolePlannerTest {
     }
 
     @Test
-    void leavesTheVoteToOneThatMerelyLags() {
+    void doesNotDemoteLaggingVoter() {
         assertThat(plan(THREE_AND_ONE, "1 voter leader", "2 voter lagging", "3 voter", "4 standby"))
                 .isEmpty();
     }
@@ -135,7 +135,7 @@ class RolePlannerTest {
     }
 
     @Test
-    void respectsWishes() {
+    void respectsPinnedRoles() {
         assertThat(plan(new RoleTargets(3, 0), "1 voter leader", "2 voter", "3 voter", "4 spare wish=voter"))
                 .containsExactly("4 VOTER", "3 SPARE");
         assertThat(plan(THREE_AND_ONE, "1 voter leader", "2 voter wish=spare", "3 voter", "4 standby"))
@@ -148,11 +148,11 @@ class RolePlannerTest {
                         "2 voter wish=voter",
                         "3 voter wish=voter",
                         "4 spare wish=voter"))
-                .containsExactly("4 VOTER"); // four, because that is what was asked for
+                .containsExactly("4 VOTER"); // four voters, because three are pinned and the fourth is the leader
     }
 
     @Test
-    void takesTheVoteOfOneThatDrainsWhenTheOthersCanDoWithoutIt() {
+    void demotesDrainingVoterIfQuorumAllows() {
         assertThat(plan(THREE_AND_ONE, "1 voter leader", "2 voter draining", "3 voter", "4 standby"))
                 .containsExactly("4 VOTER", "2 SPARE");
         assertThat(plan(THREE_AND_ONE, "1 voter leader", "2 voter draining", "3 voter"))
@@ -162,7 +162,7 @@ class RolePlannerTest {
     }
 
     @Test
-    void goesThroughSevenAtMost() {
+    void neverExceedsSevenVoters() {
         RoleTargets seven = new RoleTargets(7, 0);
         assertThat(plan(
                         seven,
@@ -178,7 +178,7 @@ class RolePlannerTest {
     }
 
     @Test
-    void decidesAlikeInWhateverOrderMembersCome() {
+    void resultIsIndependentOfMemberOrder() {
         List<RoleMember> members =
                 RoleMembers.of("1 voter leader", "2 voter offline", "3 voter", "4 spare", "5 spare", "6 spare");
         RoleChange change = RolePlanner.next(members, THREE_AND_ONE).orElseThrow();
@@ -190,7 +190,7 @@ class RolePlannerTest {
     }
 
     @Test
-    void handsLeadershipFromOneThatShouldNotLead() {
+    void choosesSuccessorForDrainingOrPinnedLeader() {
         assertThat(RolePlanner.successor(RoleMembers.of("1 voter leader", "2 voter", "3 voter")))
                 .isEmpty();
         assertThat(RolePlanner.successor(RoleMembers.of(
@@ -201,7 +201,7 @@ class RolePlannerTest {
     }
 
     @Test
-    void aDrainingOnlyVoterIsSucceededFirst() {
+    void drainingSoleVoterTransfersLeadershipBeforeDemotion() {
         List<RoleMember> members = RoleMembers.of("1 voter leader draining", "2 spare");
         RoleChange first = RolePlanner.next(members, THREE_AND_ONE).orElseThrow();
         assertThat(first.memberId()).isEqualTo(2);

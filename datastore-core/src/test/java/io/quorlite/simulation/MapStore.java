@@ -27,7 +27,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** A store on sorted maps over a {@link StoreJournal}. Not thread-safe: for one thread that does everything. */
+/** An in-memory store built on sorted maps and a {@link StoreJournal}. Not thread-safe. */
 final class MapStore implements Store {
     private static final StorePosition EMPTY = new StorePosition(1, -1, 0, 0, 0, 0);
 
@@ -39,7 +39,7 @@ final class MapStore implements Store {
     private final Recorder recorder = new Recorder();
     private final List<StoreJournal.Change> open = new ArrayList<>();
     private StorePosition position = EMPTY;
-    private long compacting = -1; // rows go only when the batch's events were published
+    private long compacting = -1; // rows are removed only after the batch's events have been published
     private long clusterId;
     private boolean begun;
 
@@ -246,7 +246,7 @@ final class MapStore implements Store {
     @Override
     public void abandon() {}
 
-    /** The key space of the writer: what it changes is in the open batch. */
+    /** The writer's key space, which records every change in the open batch. */
     private final class Recorder implements KeySpace {
         @Override
         public long currentRevision() {

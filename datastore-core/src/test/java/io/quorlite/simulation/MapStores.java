@@ -9,12 +9,14 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
-/** The databases of all simulated members, by file. Not thread-safe. */
+/** The databases of all simulated members, keyed by file path. Not thread-safe. */
 public final class MapStores implements Store.Factory {
     private final Map<Path, StoreJournal> files = new TreeMap<>();
     private final UnaryOperator<Store> harm;
 
-    /** @param harm wraps each store that is opened; what a mutant does wrong */
+    /**
+     * @param harm wraps each opened store, to inject a defect
+     */
     public MapStores(UnaryOperator<Store> harm) {
         this.harm = harm;
     }
@@ -37,7 +39,7 @@ public final class MapStores implements Store.Factory {
         files.put(file, content);
     }
 
-    /** The process that has {@code file} loses its power; returns the index that the database is at afterwards. */
+    /** Simulates a power failure for the database {@code file}, and returns its applied index afterwards. */
     public long losePower(Path file, Random random) {
         StoreJournal journal = files.computeIfAbsent(file, made -> new StoreJournal());
         journal.losePower(random);

@@ -14,8 +14,9 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Threads of a simulated process. With one of them tasks run in their order, each after a pause that chance decides; with more,
- * in any order. While the process is paused nothing runs, and what fell due runs afterwards. Once shut down it drops everything.
+ * An executor of a simulated process. An ordered executor models one thread and runs tasks in order, each after a
+ * random delay; an unordered one runs them in any order. While the process is paused, due tasks are deferred. After
+ * shutdown, pending tasks are dropped.
  */
 public final class SimulatedExecutor extends AbstractExecutorService implements ScheduledExecutorService {
     private static final long PAUSED_LOOK_NANOS = 20 * Simulation.MILLI;
@@ -36,13 +37,13 @@ private boolean immediate;
         this.paused = paused;
     }
 
-    /** How long a task may wait for its thread. */
+    /** Sets the maximum random delay before a task runs. */
     public SimulatedExecutor slow(long nanosMax) {
         pauseNanosMax = nanosMax;
         return this;
     }
 
-    /** The process is no more: what it was given or is given does not happen, and nobody is told. */
+    /** Simulates the death of the process: pending and future tasks are silently dropped. */
     public void kill() {
         killed = true;
         shutdown();
@@ -68,7 +69,7 @@ queue.add(task);
         }
     }
 
-    /** Does at once what waits. With one thread. */
+    /** Runs all queued tasks immediately. Only for an ordered executor. */
     public void finish() {
         while (!queue.isEmpty() && !shutdown) {
             queue.remove().run();
@@ -95,7 +96,7 @@ private long pause() {
             return;
         }
         Runnable next = queue.poll();
-        if (next != null) { // else it was done before its time
+        if (next != null) { // null if finish() has already run the task
             next.run();
         }
         running = !queue.isEmpty();
@@ -162,12 +163,12 @@ private long pause() {
         return shutdown;
     }
 
-    /** A task for later; cancelled it does not run. */
+    /** A scheduled task, which does not run if it is cancelled. */
     private final class Timed<V extends @Nullable Object> extends FutureTask<V> implements ScheduledFuture<V> {
         private final Runnable command;
         private final long againNanos;
 
-        @SuppressWarnings("NullAway") // the result of a Runnable
+        @SuppressWarnings("NullAway") // a Runnable's result is null
         Timed(Runnable command, long delayNanos, long againNanos) {
             super(command, null);
             this.command = command;

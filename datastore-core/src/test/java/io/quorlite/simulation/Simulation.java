@@ -8,12 +8,12 @@ import java.util.Random;
 import java.util.function.Supplier;
 
 /**
- * Virtual time in one thread. Everything that happens is an event, in the order of time and, at one time, of scheduling; all
- * chance comes from one seed; what happened is told to a trace. So a seed is a whole run, and runs again exactly. Not
+ * A deterministic, single-threaded simulation in virtual time. Events run in time order, with ties broken by scheduling
+ * order. All randomness comes from one seed, so a seed reproduces a run exactly. Events can be recorded in a trace. Not
  * thread-safe.
  */
 public final class Simulation {
-    /** Something that will happen, unless it is cancelled. */
+    /** A scheduled action that can be cancelled. */
     public static final class Event implements Comparable<Event> {
         private final long atNanos;
         private final long number;
@@ -40,7 +40,7 @@ public final class Simulation {
     public static final long MILLI = 1_000_000;
     public static final long SECOND = 1_000 * MILLI;
 
-    /** More than any run needs: one that does not end is a defect. */
+    /** More events than any run needs. Exceeding it indicates a livelock. */
     private static final long EVENTS_MAX = 3_000_000;
 
     private final Random random;
@@ -54,10 +54,12 @@ public final class Simulation {
         this(seed, false);
     }
 
-    /** @param tracing whether what happens is remembered, which takes time */
+    /**
+     * @param tracing whether to record a trace, which slows down the run
+     */
     public Simulation(long seed, boolean tracing) {
         this.tracing = tracing;
-        // Neighbouring seeds of a Random begin alike.
+        // Mix the seed, because Random produces similar first values for adjacent seeds.
         this.random = new Random(seed * 0x9E3779B97F4A7C15L ^ seed >>> 32);
     }
 
@@ -69,7 +71,7 @@ public final class Simulation {
         return random;
     }
 
-    /** A length of time from {@code min} to {@code max}, both included; any unit. */
+    /** Returns a random value from {@code min} to {@code max}, both inclusive. */
     public long between(long min, long max) {
         return min + (max == min ? 0 : Math.floorMod(random.nextLong(), max - min + 1));
     }
@@ -88,7 +90,7 @@ public final class Simulation {
         return event;
     }
 
-    /** Lets everything happen that is due within {@code nanos} from now. */
+    /** Runs all events that are due within the next {@code nanos}, and advances the clock by that time. */
     public void run(long nanos) {
         long end = nowNanos + nanos;
         while (!events.isEmpty() && events.peek().atNanos <= end) {
@@ -110,7 +112,7 @@ public final class Simulation {
         }
     }
 
-    /** Everything told, in order. */
+    /** Returns the recorded trace in order. */
     public List<String> trace() {
         return Collections.unmodifiableList(trace);
     }

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * What stands for a database file: its committed batches, of which the loss of power takes some of those that were not
- * persisted. Not thread-safe.
+ * A simulated database file: a list of committed batches. A power failure loses a random suffix of the batches that
+ * were not persisted. Not thread-safe.
  */
 final class StoreJournal {
     /** A change in a batch. */
@@ -61,7 +61,7 @@ final class StoreJournal {
         durable = batches.size();
     }
 
-    /** Another file with the same content, all of it durable. */
+    /** Returns a copy in which all batches are durable. */
     StoreJournal copy() {
         return new StoreJournal(batches);
     }

@@ -1,4 +1,7 @@
-/** What simulations run on: virtual time, one thread, a seed; and a store in memory that crashes on demand. */
+/**
+ * The infrastructure of deterministic simulations: seeded, single-threaded virtual time, and an in-memory store that
+ * can crash on demand.
+ */
 @NullMarked
 package io.quorlite.simulation;
 

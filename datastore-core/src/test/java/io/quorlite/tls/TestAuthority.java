@@ -28,7 +28,7 @@ import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.jspecify.annotations.Nullable;
 
-/** A certificate authority made for one test. The subject of a certificate is the member's id in hexadecimal. */
+/** A CA for one test. A certificate's subject is the member ID in hexadecimal. */
 public final class TestAuthority {
     private static final AtomicLong SERIALS = new AtomicLong(1);
 
@@ -45,7 +45,7 @@ public final class TestAuthority {
     /** A key and its certificate. */
     public record Pair(PrivateKey key, X509Certificate certificate) {}
 
-    /** Good for a day on either side of now. */
+    /** Issues a certificate that is valid from one day ago until one day from now. */
     public Pair issue(long memberId) throws Exception {
         Instant now = Instant.now();
         return issue(memberId, now.minus(Duration.ofDays(1)), now.plus(Duration.ofDays(1)));
@@ -80,7 +80,7 @@ public final class TestAuthority {
                 .getCertificate(builder.build(new JcaContentSignerBuilder("SHA256withECDSA").build(keys.getPrivate())));
     }
 
-    /** Believes this authority and presents what {@code identity} holds at each handshake. */
+    /** Returns an identity that trusts this CA and presents the holder's current certificate at each handshake. */
     public TlsIdentity identity(Holder identity) throws Exception {
         KeyStore trusted = KeyStore.getInstance("PKCS12");
         trusted.load(null, null);
@@ -99,7 +99,7 @@ public final class TestAuthority {
         return identity(new Holder(pair));
     }
 
-    /** A key manager whose certificate can be swapped, or taken away. */
+    /** A key manager whose certificate can be replaced or removed. */
     public static final class Holder extends X509ExtendedKeyManager {
         private volatile @Nullable Pair pair;
 

@@ -13,12 +13,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What waits to be written to a connection, bounded in bytes. Any thread adds; the event loop writes all that waits and
- * flushes once.
+ * The frames waiting to be written to a connection, limited in bytes. Any thread may add frames; the event loop writes
+ * all queued frames and flushes once.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // what fails on a channel shows as the end of the channel
+@SuppressWarnings("FutureReturnValueIgnored") // a failed channel operation closes the channel
 final class OutboundQueue {
-    /** Beyond what long frames may take. */
+    /** Extra capacity beyond the limit, which only short frames may use. */
     private static final long SHORT_FRAMES_BYTES = 1 << 20;
 
     private final Channel channel;
@@ -31,8 +31,8 @@ final class OutboundQueue {
     private final AtomicBoolean drainScheduled = new AtomicBoolean();
 
     /**
-     * @param written told on the event loop just before a call's frame goes to the socket
-     * @param neverWritten told of a call whose frame will not go there, as the connection is closed
+     * @param written called on the event loop just before a call's frame is written to the socket
+     * @param neverWritten called for a call whose frame is dropped because the connection is closed
      */
     OutboundQueue(Channel channel, long bytesMax, Consumer<PendingCall> written, Consumer<PendingCall> neverWritten) {
         this.channel = channel;
@@ -41,12 +41,14 @@ final class OutboundQueue {
         this.neverWritten = neverWritten;
     }
 
-    /** Takes room for a frame, before its bytes are made; false where there is none. */
+    /** Reserves queue capacity for a frame before it is serialised. Returns false if the queue is full. */
     boolean reserve(int frameBytes) {
         return reserve(frameBytes, bytesMax);
     }
 
-    /** The same for a short frame that must not wait for long ones: there is some room that only these may take. */
+    /**
+     * Reserves capacity for a short frame, which may also use the extra capacity so that long frames cannot block it.
+     */
     boolean reserveShort(int frameBytes) {
         return reserve(frameBytes, bytesMax + SHORT_FRAMES_BYTES);
     }
@@ -59,31 +61,31 @@ final class OutboundQueue {
         return false;
     }
 
-    /** Gives back room that {@link #reserve} took and no frame came to use. */
+    /** Releases capacity that {@link #reserve} took. */
     void release(int frameBytes) {
         bytes.addAndGet(-frameBytes);
     }
 
-    /** Adds a frame for which room was reserved, and takes ownership of it. */
+    /** Adds a frame whose capacity has been reserved, and takes ownership of the buffer. */
     void add(ByteBuf frame, @Nullable PendingCall call) {
         queue.add(new Entry(frame, frame.readableBytes(), call));
         if (drainScheduled.compareAndSet(false, true)) {
             try {
                 channel.eventLoop().execute(this::drain);
             } catch (RejectedExecutionException e) {
-                discard(); // the loop is shut down: nobody else takes from the queue any more
+                discard(); // the loop has shut down and will never drain the queue
             }
         }
     }
 
-    /** Event loop only: the bytes of all frames that the socket took whole. */
+    /** Returns the total size of the frames completely written to the socket. Event loop only. */
     long flushedBytes() {
         return flushedBytes;
     }
 
-    /** Event loop only: writes what waits, or gives it up if the channel is closed. */
+    /** Writes the queued frames, or drops them if the channel is closed. Event loop only. */
     private void drain() {
-        drainScheduled.set(false); // before the queue is read, so that whatever is added from now on schedules again
+        drainScheduled.set(false); // before reading the queue, so that any later add schedules another drain
         boolean wrote = false;
         for (Entry entry = queue.poll(); entry != null; entry = queue.poll()) {
             if (!channel.isActive()) {

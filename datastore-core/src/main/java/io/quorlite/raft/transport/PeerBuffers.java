@@ -8,15 +8,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Memory outside the heap for what members tell each other, from an allocator of its own that takes a share at the
- * start and keeps it: the process has one bound for all such memory, and whoever else uses that up must not silence
- * this member. What needs more than the share takes it where the others do. Thread-safe.
+ * Direct memory for peer traffic, from a dedicated allocator that reserves a share at startup and keeps it. The JVM has
+ * one limit for all direct memory, and other users that exhaust it must not cut this member off from its peers. Demand
+ * beyond the reserved share competes for the common limit. Thread-safe.
  */
 final class PeerBuffers implements AutoCloseable {
-    /** Heartbeats, votes and entries of the usual size have room in it many times over. */
+    /** The reserved share, ample for heartbeats, votes and entries of typical size. */
     private static final long RESERVED_BYTES = 16L << 20;
 
-    /** On a process with little memory it is no more than this part of it. */
+    /** The share is at most 1/{@code SHARE_DIVISOR} of the process's direct memory limit. */
     private static final int SHARE_DIVISOR = 8;
 
     private static final int PAGE_BYTES = 8 << 10;
@@ -26,25 +26,28 @@ final class PeerBuffers implements AutoCloseable {
     private static final int ARENAS = 1;
 
     /**
-     * Of all transports that this process opens: Netty keeps a chunk or two of an allocator that nobody uses any more.
+     * The allocator shared by all transports of this process, because Netty keeps one or two chunks of an abandoned
+     * allocator.
      */
     private static final PooledByteBufAllocator SHARED = newAllocator();
 
     private final PooledByteBufAllocator allocator;
 
-    /** One small piece of each reserved chunk: a chunk of which something is in use is not given back. */
+    /** One small buffer in each reserved chunk, which keeps Netty from freeing that chunk. */
     private final List<ByteBuf> anchors = new ArrayList<>();
 
     static PeerBuffers reserve() {
         return new PeerBuffers(SHARED, Math.min(RESERVED_BYTES, PlatformDependent.maxDirectMemory() / SHARE_DIVISOR));
     }
 
-    /** With an allocator of its own. */
+    /** Reserves {@code bytes} in a new allocator instead of the shared one. */
     PeerBuffers(long bytes) {
         this(newAllocator(), bytes);
     }
 
-    /** @param bytes are rounded to whole chunks, one at least */
+    /**
+     * @param bytes the share to reserve, rounded down to whole chunks but at least one
+     */
     private PeerBuffers(PooledByteBufAllocator allocator, long bytes) {
         this.allocator = allocator;
         List<ByteBuf> others = new ArrayList<>();
@@ -52,7 +55,7 @@ final class PeerBuffers implements AutoCloseable {
             for (long chunks = Math.max(1, bytes / CHUNK_BYTES); chunks > 0; chunks--) {
                 long before = usedBytes();
                 ByteBuf piece = allocator.directBuffer(PIECE_BYTES);
-                while (usedBytes() == before) { // until one comes from a new chunk, the others being full
+                while (usedBytes() == before) { // allocate until the existing chunks are full and a new one is created
                     others.add(piece);
                     piece = allocator.directBuffer(PIECE_BYTES);
                 }
@@ -79,12 +82,12 @@ final class PeerBuffers implements AutoCloseable {
         return allocator;
     }
 
-    /** What it has taken of the process's memory, in use or not. */
+    /** Returns the direct memory that the allocator holds, whether in use or not. */
     long usedBytes() {
         return allocator.metric().usedDirectMemory();
     }
 
-    /** Gives the share back; what is still in use goes when it is released. */
+    /** Releases the reserved share. Chunks that are still in use are freed when their buffers are released. */
     @Override
     public synchronized void close() {
         anchors.forEach(ByteBuf::release);

@@ -20,36 +20,39 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An established connection to a member, whose hello is checked: reads frames, writes frames, matches answers to calls
- * and notices silence. {@link #call}, {@link #send}, {@link #reply} and {@link #close} may be called by any thread; all
- * else happens on the channel's event loop, which owns the fields that are not marked otherwise.
+ * A connection to a member after a successful handshake. Reads and writes frames, matches responses to calls, and
+ * detects an unresponsive peer. Any thread may call {@link #call}, {@link #send}, {@link #reply} and {@link #close}.
+ * Everything else runs on the channel's event loop, which owns all fields not marked otherwise.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // what fails on a channel shows as the end of the channel
+@SuppressWarnings("FutureReturnValueIgnored") // a failed channel operation closes the channel
 final class PeerConnection extends ByteToMessageDecoder {
     private static final Logger LOG = LoggerFactory.getLogger(PeerConnection.class);
 
-    /** How far behind its deadline a call may be failed; bounds the work of looking for such calls. */
+    /** The minimum delay between scans for timed-out calls. A call may fail this much after its deadline. */
     private static final long EXPIRY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private static final long PING = 0;
 
-    /** Answers up to this length find room where longer ones do not. */
+    /** Responses up to this size may use the queue's extra capacity for short frames. */
     private static final int SHORT_REPLY_BYTES = 1 << 10;
 
     private static final int SILENT_TICKS_OUTBOUND = 3;
     private static final int SILENT_TICKS_INBOUND = 6;
 
-    /** A connection that is needed by nobody is closed after this many ticks. */
+    /** An unused connection is closed after this many ticks, unless its owner keeps it. */
     private static final int UNUSED_TICKS = 300;
 
-    /** A peer that talks all the time is asked now and then, too: some five seconds pass. */
+    /**
+     * The ping interval for a peer that is sending data anyway, about five seconds. These pings measure the round-trip
+     * time.
+     */
     private static final int TICKS_BETWEEN_PINGS = 10;
 
-    /** Hears of the end of a connection, on its event loop. */
+    /** The owner of a connection, which is notified on the event loop when the connection closes. */
     interface Owner {
         void closed(PeerConnection connection, String reason);
 
-        /** Whether to keep a connection that nobody uses. */
+        /** Returns whether to keep the connection open even if it is unused. */
         boolean kept();
     }
 
@@ -70,7 +73,7 @@ final class PeerConnection extends ByteToMessageDecoder {
     private final SilenceWatch silence;
     private final LongObjectMap<PendingCall> pending = new LongObjectHashMap<>();
     private @Nullable Future<?> expiry;
-    private long expiryNanos; // when it is due
+    private long expiryNanos; // when the expiry task is due
     private int unusedTicks;
     private int ticksSincePing = TICKS_BETWEEN_PINGS;
     private long pingedNanos;
@@ -103,12 +106,12 @@ final class PeerConnection extends ByteToMessageDecoder {
         return memberId;
     }
 
-    /** What the other side showed; null on plain text. */
+    /** Returns the peer's certificate, or null without TLS. */
     @Nullable X509Certificate certificate() {
         return certificate;
     }
 
-    /** Calls the peer. The payload is written into its frame before this method returns. */
+    /** Sends a request. The payload is serialised before this method returns. */
     void call(int kind, FrameBody body, long timeoutNanos, ReplyListener listener) {
         used = true;
         int frameBytes = Frame.HEADER_BYTES + body.bytes();
@@ -137,7 +140,7 @@ final class PeerConnection extends ByteToMessageDecoder {
         queue.add(frame, new PendingCall(requestId, kind, System.nanoTime() + timeoutNanos, listener));
     }
 
-    /** Sends without an answer; false where it was dropped. */
+    /** Sends a one-way message. Returns false if it was dropped. */
     boolean send(int kind, FrameBody body) {
         used = true;
         int frameBytes = Frame.HEADER_BYTES + body.bytes();
@@ -149,8 +152,8 @@ final class PeerConnection extends ByteToMessageDecoder {
     }
 
     /**
-     * Answers a request of the peer. One answer that is too long, or finds too many before it, costs only itself: the
-     * peer is told that it failed. Who does not even read short answers loses the connection.
+     * Responds to a peer's request. A response that is too large or does not fit in the queue is replaced with an error
+     * response. If not even a short response fits, the peer has stopped reading and the connection is closed.
      */
     void reply(int kind, int flags, long requestId, FrameBody body) {
         int frameBytes = Frame.HEADER_BYTES + body.bytes();
@@ -169,7 +172,7 @@ final class PeerConnection extends ByteToMessageDecoder {
         reply(kind, Frame.REPLY | Frame.FAILURE, requestId, FrameBody.failure(Frame.FAILURE_FAILED, why));
     }
 
-    /** Closes the connection; the first reason counts. */
+    /** Closes the connection. Only the first reason is reported. */
     void close(String reason) {
         if (closeReason == null) {
             closeReason = reason;
@@ -248,7 +251,7 @@ final class PeerConnection extends ByteToMessageDecoder {
         }
         PendingCall call = pending.remove(requestId);
         if (call == null) {
-            return; // it was given up before
+            return; // the call has already timed out
         }
         outstandingCalls.decrementAndGet();
         if ((flags & Frame.FAILURE) != 0) {
@@ -283,8 +286,8 @@ final class PeerConnection extends ByteToMessageDecoder {
     }
 
     /**
-     * Looks for late calls when the first of them may be late, not after each call: most are answered at once, and the
-     * thread of an idle member would wake for nothing.
+     * Schedules a scan for timed-out calls at {@code deadlineNanos}, unless an earlier one is scheduled. One timer for
+     * the earliest deadline avoids waking an idle member for calls that completed long ago.
      */
     private void lookAt(long deadlineNanos) {
         if (expiry != null) {
@@ -326,7 +329,7 @@ final class PeerConnection extends ByteToMessageDecoder {
     }
 
     private void scheduleTick() {
-        // An inbound connection is pinged by its other end, so all it needs is to notice that nothing comes for long.
+        // The dialing side sends the pings, so an inbound connection only has to detect a long silence.
         long millis = outbound
                 ? Math.max(1, config.silenceTimeoutMillis() / (SILENT_TICKS_OUTBOUND + 1))
                 : 2L * config.silenceTimeoutMillis();
@@ -345,7 +348,7 @@ final class PeerConnection extends ByteToMessageDecoder {
             }
             case FINE -> {
                 if (outbound && !pinged && ++ticksSincePing > TICKS_BETWEEN_PINGS) {
-                    ping(); // to know how long that takes
+                    ping(); // to measure the round-trip time
                 }
             }
         }
@@ -371,7 +374,7 @@ final class PeerConnection extends ByteToMessageDecoder {
             pinged = true;
             pingedNanos = System.nanoTime();
         }
-        // A ping needs no room in the bounded queue: there are two at most.
+        // Pings bypass the limited queue, because at most two are outstanding.
         channel.writeAndFlush(Frame.allocate(channel.alloc(), PeerKinds.CONTROL, 0, PING, 0));
     }
 
@@ -383,10 +386,10 @@ final class PeerConnection extends ByteToMessageDecoder {
         List<PendingCall> lost = new ArrayList<>(pending.values());
         pending.clear();
         if (expiry != null) {
-            expiry.cancel(false); // it would hold this for as long as the longest call
+            expiry.cancel(false); // the task would retain this connection until its deadline
             expiry = null;
         }
-        // The owner first: whoever tries again in reaction to a failed call must not meet this connection any more.
+        // Notify the owner first, so that a caller that retries a failed call does not get this connection again.
         owner.closed(this, reason);
         for (PendingCall call : lost) {
             outstandingCalls.decrementAndGet();
@@ -407,7 +410,7 @@ final class PeerConnection extends ByteToMessageDecoder {
         tell(() -> call.listener().failed(failure));
     }
 
-    /** A listener that throws must cost neither the other calls nor the connection. */
+    /** Runs a listener callback. An exception from it must not affect other calls or the connection. */
     private static void tell(Runnable notification) {
         try {
             notification.run();

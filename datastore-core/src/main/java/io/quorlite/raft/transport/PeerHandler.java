@@ -1,6 +1,6 @@
 package io.quorlite.raft.transport;
 
-/** Handles requests of one kind. Requests of one connection come in the order in which they were sent. */
+/** Handles requests of one kind. The requests of one connection arrive in the order in which they were sent. */
 @FunctionalInterface
 public interface PeerHandler {
     /**

@@ -1,19 +1,19 @@
 package io.quorlite.raft.transport;
 
-/** Hears of connections coming and going. Called one at a time from one thread that may be blocked for a while. */
+/** Receives connection events. Calls are made one at a time on a single thread, and may block briefly. */
 public interface PeerListener {
-    /** Our connection to the member stands. */
+    /** Called when the outbound connection to the member is established. */
     default void connected(long memberId) {}
 
-    /** Our connection to the member was lost. */
+    /** Called when the outbound connection to the member is lost. */
     default void disconnected(long memberId) {}
 
-    /** The member has connected to us. */
+    /** Called when the member has established an inbound connection. */
     default void arrived(long memberId) {}
 
-    /** The member's connection to us, the only one, was lost. */
+    /** Called when the member's inbound connection is lost and no newer one has replaced it. */
     default void departed(long memberId) {}
 
-    /** The member refused our connection: it knows that we were removed. Told at each attempt. */
+    /** Called each time a peer rejects our connection because this member was removed from the cluster. */
     default void removed(long byMemberId) {}
 }

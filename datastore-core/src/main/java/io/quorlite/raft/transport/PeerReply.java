@@ -1,10 +1,10 @@
 package io.quorlite.raft.transport;
 
-/** Answers one request, once; what is said after the first answer is dropped. Any thread. Never blocks. */
+/** Sends the response to one request. Only the first response is sent. Thread-safe; never blocks. */
 public interface PeerReply {
-    /** Answers; nothing is sent where the request was one-way or its connection is gone. */
+    /** Sends the response, unless the request was one-way or its connection is closed. */
     void send(byte[] payload);
 
-    /** Says that the request failed; its caller sees an unknown outcome with this message. */
+    /** Reports that the request failed. The caller sees an unknown outcome with this message. */
     void fail(String message);
 }

@@ -15,13 +15,13 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Mutual TLS between members: TLS 1.3 alone, with a certificate on either side that is looked at once more when the
- * member has said who it is. Thread-safe.
+ * Mutual TLS 1.3 between members. Each side checks the peer's certificate again after the hello has identified the
+ * member. Thread-safe.
  *
- * <p>The JDK's provider, as it asks key and trust manager anew at each handshake: certificates and authorities change
- * without new contexts. Host names are not looked at; what a certificate must name is the member, wherever that is
- * reached. A resumed session would be one whose chain nobody has verified now, so dialers offer none, and the accepting
- * side could take none.
+ * <p>It uses the JDK's provider, which consults the key and trust managers at every handshake, so certificates and CAs
+ * can change without a new context. Host names are not verified, because a certificate identifies the member regardless
+ * of its address. Session resumption is prevented on both sides, because a resumed session would skip verification of
+ * the chain.
  */
 public final class PeerTls {
     private static final String PROTOCOL = "TLSv1.3";
@@ -61,12 +61,14 @@ public final class PeerTls {
         return new SslHandler(engine);
     }
 
-    /** Without the peer's address: it is what a session would be found by, and resumed. */
+    /**
+     * Creates the client-side handler. It omits the peer's address, by which the JDK would look up a session to resume.
+     */
     SslHandler dialing(ChannelPipeline pipeline) {
         return client.newHandler(pipeline.channel().alloc());
     }
 
-    /** The other side's certificate, after the handshake; null on plain text. */
+    /** Returns the peer's certificate after the handshake, or null without TLS. */
     static @Nullable X509Certificate certificate(ChannelPipeline pipeline) {
         SslHandler handler = pipeline.get(SslHandler.class);
         if (handler == null) {
@@ -80,12 +82,14 @@ public final class PeerTls {
         }
     }
 
-    /** Why the holder of {@code certificate} must not connect as {@code memberId}, null if it may. */
+    /** Returns why the holder of {@code certificate} must not connect as {@code memberId}, or null if it may. */
     @Nullable String refusal(@Nullable X509Certificate certificate, long memberId) {
         return refusal(certificate, memberId, check::refusal);
     }
 
-    /** Why the connection that began with {@code certificate} must end, null if it may go on. */
+    /**
+     * Returns why an established connection that used {@code certificate} must be closed, or null if it may stay open.
+     */
     @Nullable String refusalOfStanding(@Nullable X509Certificate certificate, long memberId) {
         return refusal(certificate, memberId, check::refusalOfStanding);
     }
@@ -102,7 +106,10 @@ public final class PeerTls {
         }
     }
 
-    /** Whether a connection failed over TLS: both ends are there, and trying again at once will not help. */
+    /**
+     * Returns whether a connection failed with a TLS error. The peer is then reachable, and an immediate retry will not
+     * help.
+     */
     static boolean isTlsProblem(Throwable problem) {
         for (Throwable cause = problem; cause != null; cause = cause.getCause()) {
             if (cause instanceof SSLException) {
@@ -113,8 +120,8 @@ public final class PeerTls {
     }
 
     /**
-     * Whether the other side has closed the connection before it had an answer: its last word is in plain text then, as
-     * it has no keys yet, and the JDK 17 takes it for an encrypted record that is too short.
+     * Returns whether the peer aborted the TLS handshake. Its close alert is then unencrypted, because it has no keys
+     * yet, and JDK 17 reports that as a truncated encrypted record.
      */
     static boolean isGivenUp(Throwable problem) {
         String text = describe(problem);
@@ -123,7 +130,7 @@ public final class PeerTls {
                 || text.contains("close_notify during handshake");
     }
 
-    /** What a person needs to know of a failure: what happened, and its cause at the bottom of all that wraps it. */
+    /** Returns a log message for a failure: the TLS error, if there is one, and the root cause. */
     static String describe(Throwable problem) {
         Throwable shown = problem;
         while (shown.getCause() != null && !(shown instanceof SSLException)) {

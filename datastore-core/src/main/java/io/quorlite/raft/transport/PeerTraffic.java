@@ -5,7 +5,7 @@ import io.quorlite.counts.PeerCounts;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
-/** What went to one member and came from it, over all connections with it. Thread-safe. */
+/** The traffic metrics for one peer, across all connections with it. Thread-safe. */
 final class PeerTraffic {
     private static final long ROUND_TRIP_NANOS_MIN = TimeUnit.MICROSECONDS.toNanos(100);
     private static final int ROUND_TRIP_BOUNDS = 16;

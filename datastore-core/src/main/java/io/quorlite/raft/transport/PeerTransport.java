@@ -26,16 +26,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries requests and answers between members. Thread-safe; only {@link #start} and {@link #close} block.
+ * Carries requests and responses between members. Thread-safe; only {@link #start} and {@link #close} block.
  *
- * <p>Requests to one member that are made by one thread arrive in order. Nothing is sent twice: what becomes of a
- * request whose connection breaks is told by {@link PeerUnavailableException#kind}. Extended by simulations alone.
+ * <p>Requests that one thread sends to one member arrive in order. Nothing is resent: if a connection breaks,
+ * {@link PeerUnavailableException#kind} tells whether the request may have been handled. Only simulations extend this
+ * class.
  */
 public class PeerTransport implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PeerTransport.class);
     private static final int CLOSE_SECONDS = 5;
 
-    /** Members whose traffic is remembered; without TLS whoever connects may name any. */
+    /** The maximum number of peers with traffic metrics. Without TLS, a client can claim any member ID. */
     private static final int COUNTED_MAX = 1_000;
 
     private static final int IDLE_THREAD_SECONDS = 30;
@@ -71,7 +72,8 @@ public class PeerTransport implements AutoCloseable {
     }
 
     /**
-     * One thread that goes away when idle. What may wait for it is bounded by the connections and calls there can be.
+     * Creates a single-thread executor whose thread exits when idle. Its queue is implicitly limited by the number of
+     * connections and calls.
      */
     private static ThreadPoolExecutor thread(String name) {
         ThreadPoolExecutor executor = new ThreadPoolExecutor(
@@ -84,7 +86,7 @@ public class PeerTransport implements AutoCloseable {
         return executor;
     }
 
-    /** Listens for members. Handlers should be registered before. */
+    /** Starts listening for peers. Handlers should be registered first. */
     public void start() throws IOException {
         InetSocketAddress bound = inbound.listen();
         boundAddress = new PeerAddress(config.listen().host(), bound.getPort());
@@ -97,7 +99,8 @@ public class PeerTransport implements AutoCloseable {
     }
 
     /**
-     * A certificate may have been revoked since it was shown. That it expired meanwhile is no reason: it was good then.
+     * Closes connections whose certificates have been revoked since the handshake. Expiry after the handshake does not
+     * close a connection.
      */
     private void checkCertificates(PeerTls tls) {
         inbound.connections().forEach(connection -> check(tls, connection));
@@ -121,7 +124,7 @@ public class PeerTransport implements AutoCloseable {
         }
     }
 
-    /** Where this transport listens, with the port it really has. */
+    /** Returns the listen address with the port that was actually bound. */
     public PeerAddress boundAddress() {
         PeerAddress address = boundAddress;
         if (address == null) {
@@ -134,19 +137,20 @@ public class PeerTransport implements AutoCloseable {
         return config;
     }
 
-    /** Registers who handles requests of a kind, on the event loop. */
+    /** Registers the handler for a request kind. It runs on the event loop. */
     public void handle(int kind, PeerHandler handler) {
         sinks.register(kind, RequestSinks.onEventLoop(handler));
     }
 
     /**
-     * Registers who handles requests of a kind, on an executor; where that refuses, the request is refused as overload.
+     * Registers the handler for a request kind. It runs on {@code executor}; if the executor rejects it, the request
+     * fails as overloaded.
      */
     public void handle(int kind, PeerHandler handler, Executor executor) {
         sinks.register(kind, RequestSinks.onExecutor(kind, handler, executor));
     }
 
-    /** As {@link #handle(int, PeerHandler)}, for who reads the payload where it lies. */
+    /** Registers an event loop handler that reads the payload directly from the network buffer, without a copy. */
     public void handleOnEventLoop(int kind, RequestSink sink) {
         sinks.register(kind, sink);
     }
@@ -160,10 +164,10 @@ public class PeerTransport implements AutoCloseable {
     }
 
     /**
-     * Asks a member. Fails at once where no connection stands, and starts to connect then.
+     * Sends a request to a member. If there is no connection, fails immediately and starts connecting.
      *
-     * @return completes with the answer or a {@link PeerUnavailableException}, as a rule on the event loop, where
-     *     nothing that depends on it may block
+     * @return completes with the response or a {@link PeerUnavailableException}, usually on the event loop, so
+     *     dependent stages must not block
      */
     public CompletableFuture<byte[]> call(long memberId, int kind, byte[] payload, Duration timeout) {
         CompletableFuture<byte[]> answer = new CompletableFuture<>();
@@ -181,7 +185,9 @@ public class PeerTransport implements AutoCloseable {
         return answer;
     }
 
-    /** As the other call, with the payload written into its frame in the caller's thread. */
+    /**
+     * Sends a request whose payload is serialised on the calling thread, and reports the outcome to {@code listener}.
+     */
     public void call(long memberId, int kind, FrameBody body, long timeoutNanos, ReplyListener listener) {
         OutboundPeer peer = peer(memberId);
         PeerConnection connection = peer.connection();
@@ -194,7 +200,7 @@ public class PeerTransport implements AutoCloseable {
         }
     }
 
-    /** Sends without an answer. It is dropped where no connection stands or too much waits for it. */
+    /** Sends a one-way message. It is dropped if there is no connection or the outbound queue is full. */
     public void send(long memberId, int kind, byte[] payload) {
         OutboundPeer peer = peer(memberId);
         PeerConnection connection = peer.connection();
@@ -205,13 +211,13 @@ public class PeerTransport implements AutoCloseable {
         }
     }
 
-    /** Whether a connection to the member stands. */
+    /** Returns whether the outbound connection to the member is established. */
     public boolean isConnected(long memberId) {
         OutboundPeer peer = peers.get(memberId);
         return peer != null && peer.connection() != null;
     }
 
-    /** Starts to connect where no connection stands; says whether one does. */
+    /** Returns whether the outbound connection to the member is established, and starts connecting if it is not. */
     public boolean connect(long memberId) {
         OutboundPeer peer = peer(memberId);
         if (peer.connection() != null) {
@@ -222,8 +228,8 @@ public class PeerTransport implements AutoCloseable {
     }
 
     /**
-     * Keeps connections to these members from now on, and to no others: those are let go when they are not used any
-     * more, and made again when they are. This member's own id is ignored.
+     * Sets the members to stay connected to. Connections to other members are closed when idle and reopened on demand.
+     * This member's own ID is ignored.
      */
     public void keepConnected(Collection<Long> memberIds) {
         Set<Long> kept = Set.copyOf(memberIds);
@@ -249,7 +255,7 @@ public class PeerTransport implements AutoCloseable {
                 : new PeerTraffic(memberId);
     }
 
-    /** What was exchanged with each of {@code memberIds}, as far as there was anything. */
+    /** Returns the traffic metrics of those {@code memberIds} that have any. */
     public List<PeerCounts> counts(Collection<Long> memberIds) {
         return memberIds.stream()
                 .sorted()
@@ -262,22 +268,25 @@ public class PeerTransport implements AutoCloseable {
         return loops.buffers();
     }
 
-    /** One of the threads that read and write, always the same: what runs there must not block. */
+    /** Returns one of the I/O threads, always the same one. Tasks on it must not block. */
     public EventExecutor eventLoop() {
         return eventLoop;
     }
 
-    /** Closes the connection that a member has made to us. */
+    /** Closes the member's inbound connection. */
     public void disconnectInbound(long memberId, String reason) {
         inbound.disconnect(memberId, reason);
     }
 
-    /** Whether a connection that the member has made to us stands. */
+    /** Returns whether the member has an inbound connection. */
     public boolean isPresent(long memberId) {
         return inbound.isPresent(memberId);
     }
 
-    /** Runs what must not run on an event loop and comes seldom, in order with what listeners are told. */
+    /**
+     * Runs an infrequent task that must not run on an event loop. It runs on the listeners' thread, in order with
+     * connection events.
+     */
     public void runBeside(Runnable task) {
         try {
             eventThread.execute(task);
@@ -286,7 +295,7 @@ public class PeerTransport implements AutoCloseable {
         }
     }
 
-    /** The same, after a while. */
+    /** Runs a task on the listeners' thread after {@code delayMillis}. */
     public void runBesideAfter(long delayMillis, Runnable task) {
         try {
             var unused = loops.group().schedule(() -> runBeside(task), delayMillis, TimeUnit.MILLISECONDS);
@@ -304,7 +313,7 @@ public class PeerTransport implements AutoCloseable {
                         id -> new OutboundPeer(id, config, book, loops, sinks, resolverThread, events, traffic(id)));
     }
 
-    /** Closes all connections; calls that wait fail. Idempotent. Not to be called on the event loop. */
+    /** Closes all connections and fails pending calls. Idempotent. Must not be called on the event loop. */
     @Override
     public void close() {
         if (!closed.compareAndSet(false, true)) {

@@ -6,22 +6,23 @@ import io.quorlite.tls.TlsIdentity;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Settings of a {@link PeerTransport}.
+ * The settings of a {@link PeerTransport}.
  *
- * @param listen where to accept connections; port 0 takes a free one
- * @param frameBytesMax the longest frame accepted or sent, header included
- * @param outboundBytesMax bytes that may wait for one connection; beyond them requests are refused as overload
- * @param pendingCallsMax requests that may wait for their answers on one connection
- * @param connectTimeoutMillis for TCP to connect
- * @param handshakeTimeoutMillis for TLS and the hello after that
- * @param silenceTimeoutMillis about how long a peer may be silent while something is awaited of it before the
- *     connection is dropped and replaced; a connection on which nothing happens is asked for a sign of life
- * @param reconnectDelayMinMillis pause after the first failed attempt to connect; it doubles with each further one
- * @param reconnectDelayMaxMillis the longest pause between two attempts
- * @param refusedDelayMillis pause after a peer refused us, or was another one than expected
- * @param ioThreads threads of the event loop
- * @param tls mutual TLS, null for plain text
- * @param certificateCheckMillis how often the certificates of living connections are looked at again
+ * @param listen the listen address; port 0 selects a free port
+ * @param frameBytesMax the maximum size of a frame in either direction, including its header
+ * @param outboundBytesMax the maximum bytes queued per connection; further requests are rejected as overloaded
+ * @param pendingCallsMax the maximum number of requests awaiting a response per connection
+ * @param connectTimeoutMillis the TCP connect timeout
+ * @param handshakeTimeoutMillis the timeout for the TLS handshake and the hello
+ * @param silenceTimeoutMillis the approximate time without data from a peer after which the connection is replaced; an
+ *     idle connection is pinged
+ * @param reconnectDelayMinMillis the backoff after the first failed connection attempt; it doubles with each further
+ *     failure
+ * @param reconnectDelayMaxMillis the maximum backoff between attempts
+ * @param refusedDelayMillis the backoff after a peer rejected us or was not the expected member
+ * @param ioThreads the number of event loop threads
+ * @param tls the mutual TLS settings; null for plain text
+ * @param certificateCheckMillis the interval at which the certificates of open connections are checked again
  */
 public record PeerTransportConfig(
         long clusterId,
@@ -57,12 +58,12 @@ public record PeerTransportConfig(
         requirePositive("certificateCheckMillis", certificateCheckMillis);
     }
 
-    /** The longest request or answer. */
+    /** Returns the maximum payload size of a request or response. */
     public int payloadBytesMax() {
         return frameBytesMax - Frame.HEADER_BYTES;
     }
 
-    /** The defaults, which suit members on one LAN. */
+    /** Returns the default settings, which suit members on one LAN. */
     public static PeerTransportConfig of(long clusterId, long memberId, PeerAddress listen) {
         return builder(clusterId, memberId, listen).build();
     }
@@ -86,8 +87,7 @@ public record PeerTransportConfig(
         private long outboundBytesMax = 64 << 20;
         private int pendingCallsMax = 65_536;
         private int connectTimeoutMillis = 500;
-        // A process that has just started, on a busy machine, takes seconds for its first: to begin anew makes none
-        // faster.
+        // A newly started process on a busy machine needs seconds for its first handshake, and a retry is no faster.
         private int handshakeTimeoutMillis = 8_000;
         private int silenceTimeoutMillis = 2_000;
         private int reconnectDelayMinMillis = 20;
@@ -150,7 +150,8 @@ public record PeerTransportConfig(
         }
 
         /**
-         * Both are asked at each handshake, so keys, certificates and authorities may change while the transport runs.
+         * Enables mutual TLS. Both arguments are consulted at every handshake, so keys, certificates and CAs may change
+         * at run time.
          */
         public Builder tls(TlsIdentity identity, CertificateCheck check) {
             tls = PeerTls.of(identity, check);

@@ -2,31 +2,31 @@ package io.quorlite.raft.transport;
 
 import java.io.IOException;
 
-/** A request that got no answer from its peer. Carries no stack trace. */
+/** Signals that a request got no regular response from its peer. Has no stack trace. */
 public final class PeerUnavailableException extends IOException {
     private static final long serialVersionUID = 1;
 
-    /** What is known of the request's fate. */
+    /** Whether the peer may have handled the request. */
     public enum Kind {
-        /** The peer has not handled it and never will: it may be sent again. */
+        /** The peer has not handled the request and never will, so it is safe to retry. */
         UNSENT,
-        /** It may have left, so the peer may have handled it or may still do so. */
+        /** The request may have been sent, so the peer may have handled it or may still do so. */
         UNKNOWN
     }
 
-    /** What went wrong. */
+    /** The cause of the failure. */
     public enum Reason {
         /** There is no connection to the peer at the moment. */
         NOT_CONNECTED(Kind.UNSENT),
-        /** A bounded queue is full, here or there. */
+        /** A queue is full, on this member or on the peer. */
         OVERLOADED(Kind.UNSENT),
-        /** The request is larger than a frame may be. */
+        /** The request exceeds the frame size limit. */
         TOO_LARGE(Kind.UNSENT),
         /** The peer does not know this kind of request. */
         UNHANDLED(Kind.UNSENT),
-        /** No answer in time. */
+        /** No response arrived before the timeout. */
         TIMEOUT(Kind.UNKNOWN),
-        /** The connection was lost before the answer came. */
+        /** The connection was lost before the response arrived. */
         CONNECTION_LOST(Kind.UNKNOWN),
         /** The peer's handler failed. */
         FAILED(Kind.UNKNOWN);
@@ -53,7 +53,10 @@ public final class PeerUnavailableException extends IOException {
         return reason;
     }
 
-    /** Thousands of these may be made when a connection breaks, and where they were made says nothing. */
+    /**
+     * Skips the stack trace. A broken connection can create thousands of these exceptions, and their traces are
+     * uninformative.
+     */
     @Override
     public Throwable fillInStackTrace() {
         return this;

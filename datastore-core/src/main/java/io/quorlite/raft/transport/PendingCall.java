@@ -1,4 +1,4 @@
 package io.quorlite.raft.transport;
 
-/** A call that waits for its answer. */
+/** A call that awaits its response. */
 record PendingCall(long requestId, int kind, long deadlineNanos, ReplyListener listener) {}

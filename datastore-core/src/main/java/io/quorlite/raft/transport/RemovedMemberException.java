@@ -1,6 +1,6 @@
 package io.quorlite.raft.transport;
 
-/** The peer knows that this member was removed from the group. */
+/** Thrown if a peer rejects the handshake because this member was removed from the cluster. */
 final class RemovedMemberException extends HandshakeException {
     private static final long serialVersionUID = 1;
 

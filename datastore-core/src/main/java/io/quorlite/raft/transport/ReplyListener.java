@@ -2,12 +2,12 @@ package io.quorlite.raft.transport;
 
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 
-/** What becomes of a call. Exactly one method is called, once, mostly on the event loop; neither may block. */
+/** Receives the outcome of a call. Exactly one method is called, once, usually on the event loop; neither may block. */
 public interface ReplyListener {
     /**
-     * The answer came.
+     * Receives the response.
      *
-     * @param payload to be read during this call only
+     * @param payload valid only during this call
      */
     void replied(ByteBuf payload);
 

@@ -2,12 +2,12 @@ package io.quorlite.raft.transport;
 
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 
-/** Takes the requests of one kind on the event loop. */
+/** Handles the requests of one kind on the event loop. */
 public interface RequestSink {
     /**
-     * Takes a request.
+     * Handles a request.
      *
-     * @param payload to be read during this call only
+     * @param payload valid only during this call
      */
     void accept(InboundRequest request, ByteBuf payload);
 }

@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Who handles which kind of request. Thread-safe. */
+/** The registry of handlers by request kind. Thread-safe. */
 final class RequestSinks {
     private static final Logger LOG = LoggerFactory.getLogger(RequestSinks.class);
 
@@ -23,7 +23,7 @@ final class RequestSinks {
         }
     }
 
-    /** Event loop only. */
+    /** Dispatches a request to its handler. Event loop only. */
     void accept(InboundRequest request, int kind, ByteBuf payload) {
         RequestSink sink = sinks.get(kind);
         if (sink == null) {

@@ -5,18 +5,18 @@ import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOutboundBuffer;
 
 /**
- * Tells a peer that is gone from one that has nothing to say: after a tick without a byte it asks for a sign of life,
- * and after some more it gives up. Not thread-safe; belongs to the connection's event loop.
+ * Distinguishes a dead peer from an idle one: after one tick without data it requests a ping, and after several more it
+ * gives up. Confined to the connection's event loop.
  *
- * <p>It counts ticks rather than time: after a pause of this process the loop first reads what has arrived meanwhile,
- * so the pause counts as one silent tick and not as the silence of all peers.
+ * <p>It counts ticks, not time. After a pause of this process the loop first reads the data that has arrived, so the
+ * pause counts as one silent tick and does not time out all peers.
  *
- * <p>The question for a sign of life travels behind all that was written before it. A peer that is given much to read
- * is therefore given longer, and counting begins anew whenever the socket has taken more; else a frame that takes long
- * to transfer would cost the connection each time it is sent.
+ * <p>A ping queues behind all previously written data. A peer with a large backlog therefore gets more time, and the
+ * count restarts whenever the socket accepts more data. Otherwise a frame that is slow to transfer would break the
+ * connection every time it is sent.
  */
 final class SilenceWatch {
-    /** What a peer is expected to take in during a tick, however slow it is. */
+    /** The minimum number of bytes that even a slow peer is expected to read per tick. */
     private static final int BYTES_PER_TICK = 512 << 10;
 
     enum Verdict {
@@ -35,9 +35,7 @@ final class SilenceWatch {
     private long unwrittenAtLastTick;
 
     /**
-     * Starts to watch.
-     *
-     * @param asks whether to ask a silent peer, or only to wait for it
+     * @param asks whether to ping a silent peer, or only to wait for it
      */
     SilenceWatch(Channel channel, boolean asks, int silentTicksMax) {
         this.channel = channel;
@@ -50,9 +48,9 @@ final class SilenceWatch {
     }
 
     /**
-     * Looks at what has happened since the last tick.
+     * Evaluates the activity since the last tick.
      *
-     * @param flushedBytes all that the socket has taken so far in whole frames
+     * @param flushedBytes the total size of the frames completely written to the socket
      */
     Verdict tick(long flushedBytes) {
         long unwritten = unwritten();
@@ -78,7 +76,7 @@ final class SilenceWatch {
         return silentTicks >= silentTicksMax + grantedTicks ? Verdict.GONE : Verdict.FINE;
     }
 
-    /** A number that changes when the socket takes bytes of a frame, or new ones wait. */
+    /** Returns a number that changes whenever the socket accepts bytes or new bytes are queued. */
     private long unwritten() {
         ChannelOutboundBuffer buffer = channel.unsafe().outboundBuffer();
         if (buffer == null) {

@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * A leader that lost its office while its engine gathered a request for a follower. What it read since may be its
- * successor's, and of an older term than its own, so that the follower could not tell.
+ * Tests a leader that is deposed while it builds a request for a follower. The entries it read may be from its
+ * successor's log and have an older term, so the follower could not detect the mix.
  */
 @Timeout(120)
 @RealTime
@@ -34,7 +34,7 @@ class DeposedSenderTest {
     private final AtomicInteger requests = new AtomicInteger();
 
     @Test
-    void sendsNothingInTheNameOfATermThatIsOver() throws Exception {
+    void sendsNoAppendEntriesForPastTerm() throws Exception {
         try (TransportCluster cluster = new TransportCluster()) {
             PeerTransport leader = cluster.start(1);
             PeerTransport follower = cluster.start(2);

@@ -15,7 +15,7 @@ class ElectionPatienceTest {
     }
 
     @Test
-    void eachTimeoutWithoutALeaderDoublesTheNextUpToABound() {
+    void eachTimeoutWithoutLeaderDoublesBackoffUpToLimit() {
         assertThat(patience.stretched(500)).isEqualTo(500);
         timeouts(1);
         assertThat(patience.stretched(500)).isEqualTo(1_000);
@@ -26,11 +26,11 @@ class ElectionPatienceTest {
     }
 
     @Test
-    void aKnownLeaderEndsIt() {
+    void knownLeaderResetsBackoff() {
         timeouts(3);
         patience.leader(true);
         assertThat(patience.stretched(500)).isEqualTo(500);
-        timeouts(3); // as the timer of a follower does all the time
+        timeouts(3); // a follower's election timer expires regularly even with a leader
         assertThat(patience.stretched(500)).isEqualTo(500);
         patience.leader(false);
         timeouts(1);
@@ -38,7 +38,7 @@ class ElectionPatienceTest {
     }
 
     @Test
-    void aSilentLeaderIsTrustedForFourElectionTimeoutsAndOneThatIsGoneNotAtAll() {
+    void waitsFourTimeoutsForSilentLeaderAndNoneForDeadLeader() {
         assertThat(patience.trusted(500))
                 .as("what the engine makes its timers of")
                 .isEqualTo(500);
@@ -52,14 +52,14 @@ class ElectionPatienceTest {
         patience.leaderGone(true);
         assertThat(patience.trusted(500)).isZero();
 
-        patience.leader(true); // another one
+        patience.leader(true); // a new leader
         assertThat(patience.trusted(500)).isEqualTo(2_000);
         patience.leading(true);
         assertThat(patience.trusted(500)).as("for a successor to take over").isEqualTo(500);
     }
 
     @Test
-    void whoReachesNoMajorityAsksAsOftenAsEver() {
+    void resetsBackoffIfNoQuorumIsConnected() {
         timeouts(2);
         reachesMajority = false;
         timeouts(1);

@@ -40,15 +40,15 @@ import org.junit.jupiter.api.Timeout;
 import org.slf4j.LoggerFactory;
 
 /**
- * What we take for granted of the engine and it promises nowhere, an assumption each. One that fails with a new version
- * of the engine names what has to be looked at. That the log is read from {@code getEntry} and {@code getTerm} of its
- * log manager is in {@code LateReadersTest}.
+ * One test for each undocumented SOFAJRaft behaviour that we rely on. A test that fails after an upgrade points to the
+ * code to review. {@code LateReadersTest} covers one more assumption: that the log manager reads the log in
+ * {@code getEntry} and {@code getTerm}.
  */
 @Timeout(180)
 @RealTime
 @SafetyVerdict
 class EngineAssumptionsTest {
-    /** So long that no leader steps down for a busy machine. */
+    /** An election timeout in milliseconds that is long enough to keep the leader on a busy machine. */
     private static final int PATIENT = 2_000;
 
     private static final int QUICK = 400;
@@ -75,10 +75,10 @@ class EngineAssumptionsTest {
         return refusal.kind();
     }
 
-    /** See {@link ReplicatorWakeUps}. */
+    /** {@link ReplicatorWakeUps} relies on this behaviour. */
     @Test
     @Full
-    void tasksThatWakeReplicatorsAreOfTheLogManagersClass() throws Exception {
+    void replicatorWakeUpTasksHaveLogManagerClassName() throws Exception {
         RecordingPool pool = new RecordingPool();
         ThreadPoolsFactory.registerThreadPool("recorded", pool);
         try (EngineGroup group = three(PATIENT)) {
@@ -86,7 +86,7 @@ class EngineAssumptionsTest {
             group.start();
             EngineMember leader = group.leader();
 
-            // A replicator that is at work needs no waking: an entry now and then finds one that waits.
+            // A busy replicator needs no wake-up, so keep proposing until an entry finds one waiting.
             Await.until("a task " + ReplicatorWakeUps.OF_LOG_MANAGER + "…, of " + pool.tasks, () -> {
                 leader.propose(1).join();
                 return pool.tasks.stream().anyMatch(task -> task.startsWith(ReplicatorWakeUps.OF_LOG_MANAGER));
@@ -109,17 +109,17 @@ class EngineAssumptionsTest {
         }
     }
 
-    /** See {@link ProposalRefusal}, as for the next ones. */
+    /** {@link ProposalRefusal} relies on the status texts that this test and the next ones check. */
     @Test
     @Full
-    void aFollowersRefusalIsKnownByItsText() throws Exception {
+    void recognizesFollowerRejectionByMessage() throws Exception {
         try (EngineGroup group = three(PATIENT).start()) {
             assertThat(refusal(ended(group.follower().propose(1)))).isEqualTo(Kind.NOT_LEADER);
         }
     }
 
     @Test
-    void aRefusalForAnotherTermIsKnownByItsText() throws Exception {
+    void recognizesWrongTermRejectionByMessage() throws Exception {
         try (EngineGroup group = new EngineGroup(QUICK, 0x11L).start()) {
             CompletableFuture<Status> outcome = new CompletableFuture<>();
 
@@ -131,7 +131,7 @@ class EngineAssumptionsTest {
 
     @Test
     @Full
-    void aRefusalWhileLeadershipIsHandedOverIsKnownByItsText() throws Exception {
+    void recognizesRejectionDuringLeadershipTransferByMessage() throws Exception {
         try (EngineGroup group = three(PATIENT).start()) {
             EngineMember leader = group.leader();
             EngineMember silent = group.follower();
@@ -139,7 +139,7 @@ class EngineAssumptionsTest {
             silent.stop();
 
             Status refused = Status.OK();
-            while (refused.isOk()) { // a transfer to one that does not answer is given up after an election timeout
+            while (refused.isOk()) { // a transfer to an unreachable member is aborted after an election timeout
                 leader.node().transferLeadershipTo(PeerIds.of(silent.id));
                 refused = ended(leader.propose(2));
             }
@@ -151,7 +151,7 @@ class EngineAssumptionsTest {
 
     @Test
     @Full
-    void whatMayHaveBeenAppendedIsNotTakenForRefused() throws Exception {
+    void possiblyAppendedProposalIsNotClassifiedAsRejected() throws Exception {
         try (EngineGroup group = three(QUICK).start()) {
             EngineMember leader = group.leader();
             for (EngineMember member : group.members) {
@@ -160,16 +160,16 @@ class EngineAssumptionsTest {
                 }
             }
 
-            Status lost = ended(leader.propose(1)); // when it has stepped down
+            Status lost = ended(leader.propose(1)); // completes when the leader steps down
 
             assertThat(lost.isOk()).isFalse();
             assertThat(ProposalRefusal.of(lost)).isNull();
         }
     }
 
-    /** See {@link EngineNode#propose}. */
+    /** {@link EngineNode#propose} relies on this behaviour. */
     @Test
-    void aProposalToANodeThatIsStoppingOrHasEndedIsRefused() throws Exception {
+    void stoppingOrStoppedNodeRejectsProposal() throws Exception {
         try (EngineGroup group = new EngineGroup(QUICK, 0x11L).start()) {
             Node node = group.leader().node();
             node.shutdown();
@@ -187,7 +187,7 @@ class EngineAssumptionsTest {
     }
 
     @Test
-    void closuresRunInTheOrderOfTheirTasks() throws Exception {
+    void closuresRunInProposalOrder() throws Exception {
         try (EngineGroup group = new EngineGroup(QUICK, 0x11L).start()) {
             EngineMember leader = group.leader();
             List<Integer> ended = new CopyOnWriteArrayList<>();
@@ -202,9 +202,9 @@ class EngineAssumptionsTest {
         }
     }
 
-    /** See {@link EndlessLease}: there would be nothing to end any more. */
+    /** If this test fails, the workaround in {@link EndlessLease} is no longer needed. */
     @Test
-    void theOnlyVoterHasHeardOfALeaderAtTheEndOfTime() throws Exception {
+    void soleVoterSetsLeaderTimestampToMaxValue() throws Exception {
         try (EngineGroup group = new EngineGroup(QUICK, 0x11L).start()) {
             NodeImpl node = (NodeImpl) group.leader().node();
 
@@ -212,9 +212,9 @@ class EngineAssumptionsTest {
         }
     }
 
-    /** See {@link ScheduledRaftTimerFactory#stretching}. */
+    /** {@link ScheduledRaftTimerFactory#stretching} relies on this behaviour. */
     @Test
-    void theTimersOfElectionsAreMadeWhileTheNodeStartsAndOnItsThread() throws Exception {
+    void createsElectionTimersOnThreadThatStartsNode() throws Exception {
         AtomicInteger timers = new AtomicInteger();
         try (EngineGroup group = new EngineGroup(QUICK, 0x11L)) {
             group.members.get(0).timers = timer -> {
@@ -230,10 +230,10 @@ class EngineAssumptionsTest {
         }
     }
 
-    /** See {@link AnswerLoop}, which has to be the only thread for this. */
+    /** {@link AnswerLoop} relies on being the only thread that handles responses. */
     @Test
     @Full
-    void answersAreTakenUpOnTheExecutorOfTheOptions() throws Exception {
+    void handlesResponsesOnConfiguredExecutor() throws Exception {
         try (EngineGroup group = three(PATIENT).start()) {
             EngineMember leader = group.leader();
 
@@ -244,9 +244,9 @@ class EngineAssumptionsTest {
         }
     }
 
-    /** One that has changed, or is new, may have to be set in {@code EngineOptions}. */
+    /** A changed or new default may have to be overridden in {@code EngineOptions}. */
     @Test
-    void theDefaultsOfItsOptionsAreThoseWeKnow() throws Exception {
+    void optionDefaultsAreUnchanged() throws Exception {
         List<String> defaults = new ArrayList<>();
         defaults.addAll(values(RaftOptions.class, new RaftOptions()));
         defaults.addAll(values(RpcOptions.class, new NodeOptions()));

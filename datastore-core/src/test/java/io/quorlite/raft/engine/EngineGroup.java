@@ -5,7 +5,7 @@ import io.quorlite.raft.transport.Await;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Members of one group of the real engine in this JVM, over real sockets, with stores in memory. */
+/** A real SOFAJRaft cluster in this JVM, with real sockets and in-memory stores. */
 final class EngineGroup implements AutoCloseable {
     final List<EngineMember> members = new ArrayList<>();
 

@@ -20,13 +20,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.slf4j.LoggerFactory;
 
-/** Three members of the real engine in one JVM, over real sockets, with stores in memory. */
+/** Tests a three-member SOFAJRaft cluster in one JVM, with real sockets and in-memory stores. */
 @Timeout(180)
 @Full
 @RealTime
 @SafetyVerdict
 class EngineGroupTest {
-    /** For tests in which the leader is to stay, however busy the machine. */
+    /** An election timeout in milliseconds for tests in which the leader must not change, even on a busy machine. */
     private static final int PATIENT = 2_000;
 
     private static final int QUICK = 400;
@@ -78,16 +78,16 @@ class EngineGroupTest {
     }
 
     @Test
-    void electsAndReplicatesPipelined() throws Exception {
+    void electsLeaderAndReplicatesPipelinedEntries() throws Exception {
         start(QUICK);
         proposeAll(group.leader(), 0, 10_000);
 
         awaitAppliedEverywhere(10_000);
     }
 
-    /** Its wake-ups may get lost; a follower would then answer a second late. */
+    /** SOFAJRaft's executor can miss a wake-up, which would delay a follower's response by a second. */
     @Test
-    void appendedEntriesAreNotHandedToTheEnginesOwnExecutor() throws Exception {
+    void appendEntriesBypassesSofaJraftExecutor() throws Exception {
         start(PATIENT);
         proposeAll(group.leader(), 0, 100);
         awaitAppliedEverywhere(100);
@@ -99,7 +99,7 @@ class EngineGroupTest {
     }
 
     @Test
-    void answersReadIndexOnLeaderAndFollower() throws Exception {
+    void servesReadIndexOnLeaderAndFollower() throws Exception {
         start(PATIENT);
         EngineMember leader = group.leader();
         proposeAll(leader, 0, 10);
@@ -107,12 +107,12 @@ class EngineGroupTest {
         long onLeader = leader.readIndex().get(60, TimeUnit.SECONDS);
         long onFollower = group.follower().readIndex().get(60, TimeUnit.SECONDS);
 
-        assertThat(onLeader).isGreaterThanOrEqualTo(11); // ten entries after the configuration's
+        assertThat(onLeader).isGreaterThanOrEqualTo(11); // the configuration entry plus ten entries
         assertThat(onFollower).isGreaterThanOrEqualTo(onLeader);
     }
 
     @Test
-    void electsAnotherWhenTheLeadersTransportStops() throws Exception {
+    void electsNewLeaderWhenLeaderTransportStops() throws Exception {
         start(QUICK);
         EngineMember old = group.leader();
         proposeAll(old, 0, 100);
@@ -133,7 +133,7 @@ class EngineGroupTest {
     }
 
     @Test
-    void aRestartedFollowerCatchesUp() throws Exception {
+    void restartedFollowerCatchesUp() throws Exception {
         start(PATIENT);
         EngineMember leader = group.leader();
         proposeAll(leader, 0, 100);
@@ -148,7 +148,7 @@ class EngineGroupTest {
     }
 
     @Test
-    void replicationGoesOnWhenConnectionsBreakUnderLoad() throws Exception {
+    void replicationContinuesWhenConnectionsBreakUnderLoad() throws Exception {
         start(PATIENT);
         EngineMember leader = group.leader();
         int proposed = 0;
@@ -166,12 +166,12 @@ class EngineGroupTest {
             awaitOk(outcomes);
         }
 
-        assertThat(group.leader()).isSameAs(leader); // a lost connection is mended within the election timeout
+        assertThat(group.leader()).isSameAs(leader); // lost connections are re-established within the election timeout
         awaitAppliedEverywhere(proposed);
     }
 
     @Test
-    void handsLeadershipOver() throws Exception {
+    void transfersLeadership() throws Exception {
         start(PATIENT);
         EngineMember leader = group.leader();
         EngineMember next = group.follower();

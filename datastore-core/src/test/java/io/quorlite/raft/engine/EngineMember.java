@@ -35,18 +35,18 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member of a group of the real engine: its stores outlive its runs. The state is the list of the numbers applied.
+ * A real SOFAJRaft member whose in-memory stores survive restarts. Its state machine is the list of applied numbers.
  */
 final class EngineMember implements AutoCloseable {
     final long id;
     private final AddressBook book;
     private final List<Long> members;
     private final int electionTimeoutMillis;
-    /** In the engine's registry of this process. */
+    /** The group ID in SOFAJRaft's process-wide registry. */
     String group = "group";
 
     UnaryOperator<Timer> timers = UnaryOperator.identity();
-    /** Where the last answer of another member was taken up. */
+    /** The thread that handled the last response from another member. */
     volatile @Nullable Thread answeredOn;
 
     final SlowDisk disk = new SlowDisk();
@@ -176,7 +176,7 @@ final class EngineMember implements AutoCloseable {
         return transport;
     }
 
-    /** Proposes a number; completes with how that ended. */
+    /** Proposes a number, and completes with the proposal's status. */
     CompletableFuture<Status> propose(int number) {
         CompletableFuture<Status> outcome = new CompletableFuture<>();
         ByteBuffer data = ByteBuffer.allocate(4).putInt(0, number);
@@ -203,7 +203,7 @@ final class EngineMember implements AutoCloseable {
         return numbers.count;
     }
 
-    /** To be read when nothing is applied any more. */
+    /** Returns the applied numbers. Call only while no entries are being applied. */
     List<Integer> applied() {
         return numbers.applied;
     }

@@ -16,9 +16,9 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class EngineMessageTest {
-    /** What is written here is in use by every released version; it may grow, but no line may change. */
+    /** Every released version uses this mapping. Entries may be added but never changed. */
     @Test
-    void kindsKeepTheirMessages() {
+    void kindNumbersAreStable() {
         Map<Integer, String> kinds = new LinkedHashMap<>();
         for (EngineMessage message : EngineMessage.values()) {
             kinds.put(
@@ -40,7 +40,7 @@ class EngineMessageTest {
     }
 
     @Test
-    void messagesSurviveTheWay() throws Exception {
+    void requestRoundTrips() throws Exception {
         AppendEntriesRequest request = AppendEntriesRequest.newBuilder()
                 .setGroupId("g")
                 .setServerId("a:1")
@@ -59,7 +59,7 @@ class EngineMessageTest {
     }
 
     @Test
-    void tellsAResponseFromAnError() throws Exception {
+    void distinguishesResponseFromErrorResponse() throws Exception {
         RequestVoteResponse vote =
                 RequestVoteResponse.newBuilder().setTerm(3).setGranted(true).build();
         ErrorResponse error =
@@ -79,7 +79,7 @@ class EngineMessageTest {
     }
 
     @Test
-    void theEngineReadsBackTheNameOfAMember() {
+    void memberIdRoundTripsThroughPeerId() {
         PeerId peer = PeerId.parsePeer(PeerIds.of(0xFEDC_BA98_0000_0001L).toString());
 
         assertThat(peer).isEqualTo(PeerIds.of(0xFEDC_BA98_0000_0001L));

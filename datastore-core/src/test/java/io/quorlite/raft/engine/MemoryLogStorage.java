@@ -12,9 +12,7 @@ import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A log in memory that outlives the node using it, as a disk would. Entries are held encoded, so nobody shares buffers.
- */
+/** An in-memory log that outlives its node, like a disk. Entries are stored encoded, so no buffers are shared. */
 final class MemoryLogStorage implements LogStorage {
     private final TreeMap<Long, byte[]> entries = new TreeMap<>();
     private final SlowDisk disk;

@@ -4,7 +4,7 @@ import io.quorlite.sofajraft.entity.PeerId;
 import io.quorlite.sofajraft.option.RaftMetaStorageOptions;
 import io.quorlite.sofajraft.storage.RaftMetaStorage;
 
-/** Term and vote in memory; they outlive the node using them. */
+/** An in-memory store for the term and vote that outlives its node. */
 final class MemoryVoteStorage implements RaftMetaStorage {
     private final SlowDisk disk;
     private long term;

@@ -9,7 +9,7 @@ import io.quorlite.sofajraft.storage.RaftMetaStorage;
 import io.quorlite.sofajraft.storage.SnapshotStorage;
 import io.quorlite.sofajraft.util.SPI;
 
-/** The engine's options cannot be made without a default for the stores; no test uses it. */
+/** A placeholder for the default storage factory that SOFAJRaft's options require. No test uses it. */
 @SPI(priority = -1)
 public final class NoStores implements JRaftServiceFactory {
     @Override

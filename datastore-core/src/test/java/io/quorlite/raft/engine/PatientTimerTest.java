@@ -23,7 +23,7 @@ class PatientTimerTest {
         return timer.newTimeout(timeout -> ran++, 500, TimeUnit.MILLISECONDS);
     }
 
-    /** How many usual timeouts pass until the task runs. */
+    /** Fires base timeouts until the task runs, and returns their number. */
     private int usualTimeouts() throws Exception {
         int before = ran;
         int passed = 0;
@@ -35,7 +35,7 @@ class PatientTimerTest {
     }
 
     @Test
-    void eachTimeoutWithoutALeaderIsTwiceAsLong() throws Exception {
+    void eachTimeoutWithoutLeaderIsTwiceAsLong() throws Exception {
         List<Integer> lengths = new ArrayList<>();
         for (int i = 0; i < 5; i++) {
             start();
@@ -45,7 +45,7 @@ class PatientTimerTest {
     }
 
     @Test
-    void aLeaderFoundMeanwhileEndsALongTimeoutWithTheNextUsualOne() throws Exception {
+    void newLeaderEndsExtendedTimeoutAtNextBaseTimeout() throws Exception {
         for (int i = 0; i < 3; i++) {
             start();
             usualTimeouts();
@@ -57,7 +57,7 @@ class PatientTimerTest {
     }
 
     @Test
-    void oneThatIsStretchedPassesNowWhereTheLeaderIsGone() throws Exception {
+    void electNowExpiresExtendedTimeoutImmediately() throws Exception {
         for (int i = 0; i < 3; i++) {
             start();
             usualTimeouts();
@@ -70,7 +70,7 @@ class PatientTimerTest {
     }
 
     @Test
-    void whoMayNotStandWaitsForALeaderUntilItMay() throws Exception {
+    void electionTimeoutDoesNotExpireWhileMemberMayNotStand() throws Exception {
         AtomicBoolean may = new AtomicBoolean();
         PatientTimer elections = new PatientTimer(hand, new ElectionPatience(() -> true, may::get), true);
         Timeout election = elections.newTimeout(timeout -> ran++, 500, TimeUnit.MILLISECONDS);
@@ -84,7 +84,7 @@ class PatientTimerTest {
     }
 
     @Test
-    void isCancelledWhileItIsStretchedAndNotAfterItExpired() throws Exception {
+    void canBeCancelledWhileExtendedButNotAfterExpiry() throws Exception {
         start();
         usualTimeouts();
         Timeout stretched = start();
@@ -99,7 +99,7 @@ class PatientTimerTest {
         assertThat(ran).isEqualTo(2);
     }
 
-    /** Its one timeout passes when the test says so. */
+    /** A manual timer with one pending timeout, which the test fires. */
     private static final class HandTimer implements Timer {
         private @Nullable TimerTask pending;
 

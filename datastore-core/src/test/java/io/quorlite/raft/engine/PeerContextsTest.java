@@ -37,7 +37,7 @@ class PeerContextsTest {
     }
 
     @Test
-    void aMemberThatReconnectsKeepsWhatTheEngineKnowsOfIt() throws Exception {
+    void reconnectingMemberKeepsItsLogicalConnection() throws Exception {
         PeerTransport two = cluster.start(TWO);
         PeerContexts contexts = contexts(two, HOUR_MILLIS);
         PeerTransport one = cluster.start(ONE);
@@ -55,7 +55,7 @@ class PeerContextsTest {
 
     @Test
     @Full
-    void aMemberThatStaysAwayIsForgotten() throws Exception {
+    void dropsLogicalConnectionOfMemberThatStaysDisconnected() throws Exception {
         PeerTransport two = cluster.start(TWO);
         PeerContexts contexts = contexts(two, HOUR_MILLIS);
         PeerTransport one = cluster.start(ONE);
@@ -70,12 +70,12 @@ class PeerContextsTest {
     }
 
     @Test
-    void beginsAnewWhenAnswersStopLeaving() throws Exception {
+    void resetsConnectionWhenResponsesStall() throws Exception {
         PeerContexts contexts = contexts(cluster.start(TWO), 1);
         PeerContexts.MemberConnection connection = contexts.of(ONE);
 
         connection.began();
-        Thread.sleep(10); // longer than an answer may take here
+        Thread.sleep(10); // longer than this test's stall timeout
         connection.answered();
         connection.began();
         assertThat(closed).isEmpty();

@@ -3,7 +3,7 @@ package io.quorlite.raft.engine;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** What syncing costs on the disk of a member whose stores are in memory. */
+/** Simulates the sync latency of a disk for in-memory stores. */
 final class SlowDisk {
     volatile int syncMillis;
 

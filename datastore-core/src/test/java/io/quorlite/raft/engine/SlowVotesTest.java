@@ -17,17 +17,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.slf4j.LoggerFactory;
 
-/**
- * Members whose disks take longer to sync than an election timeout: writes go on under a leader, and votes must count,
- * too.
- */
+/** Tests that elections succeed on members whose disk syncs take longer than an election timeout. */
 @Timeout(180)
 @Full
 @RealTime
 class SlowVotesTest {
     private static final int ELECTION_MILLIS = 400;
 
-    /** On a busy disk. Two syncs are in a vote: the candidate's own, and the voter's. */
+    /** The sync latency of a busy disk. A vote needs two syncs: the candidate's and the voter's. */
     private static final int SYNC_MILLIS = 900;
 
     private final AddressBook book = new AddressBook();
@@ -46,7 +43,7 @@ class SlowVotesTest {
     }
 
     @Test
-    void anotherLeaderIsElectedAndTakesWrites() throws Exception {
+    void electsNewLeaderThatAcceptsWritesDespiteSlowSyncs() throws Exception {
         List<Long> ids = List.of(0x11L, 0x22L, 0x33L);
         for (long id : ids) {
             members.add(new EngineMember(id, book, ids, ELECTION_MILLIS));
@@ -58,7 +55,7 @@ class SlowVotesTest {
         assertThat(first.propose(0).get(60, TimeUnit.SECONDS).isOk()).isTrue();
 
         members.forEach(member -> member.disk.syncMillis = SYNC_MILLIS);
-        first.transport().close(); // gone without a word
+        first.transport().close(); // the leader disappears without transferring leadership
         List<EngineMember> rest =
                 members.stream().filter(member -> member != first).toList();
 
@@ -78,7 +75,7 @@ class SlowVotesTest {
         return among.stream()
                 .filter(SlowVotesTest::leads)
                 .findFirst()
-                .orElseGet(() -> among.get(0)); // it has stepped down again: refuses
+                .orElseGet(() -> among.get(0)); // the leader has stepped down again; this member rejects the write
     }
 
     private static boolean leads(EngineMember member) {

@@ -6,9 +6,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.BiPredicate;
 
-/** A disk that says that it did what it did not: for planted defects of the stores above it. */
+/** A disk that silently skips selected syncs, to inject defects that the simulations must detect. */
 public final class DeafDisk implements Disk {
-    /** What may be left out. */
+    /** The calls that can be skipped. */
     public enum Call {
         FORCE,
         SYNC_DIRECTORY

@@ -15,11 +15,11 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 
-/** Entries and what tests ask of a log that holds them. */
+/** Factories for log entries, and assertions on a log's content. */
 final class Entries {
     private Entries() {}
 
-    /** A data entry whose bytes follow from index, term and size. */
+    /** Creates a data entry whose bytes are derived from its index, term and size. */
     static LogEntry data(long index, long term, int bytes) {
         byte[] data = new byte[bytes];
         new Random(index * 31 + term).nextBytes(data);
@@ -44,7 +44,7 @@ final class Entries {
         return peers;
     }
 
-    /** Data entries of consecutive indexes. */
+    /** Creates data entries with the indexes {@code first} to {@code last}. */
     static List<LogEntry> run(long first, long last, long term, int bytes) {
         List<LogEntry> entries = new ArrayList<>();
         for (long index = first; index <= last; index++) {
@@ -61,13 +61,13 @@ final class Entries {
         return options;
     }
 
-    /** An entry that the log must have. */
+    /** Returns an entry that the log must contain. */
     static LogEntry entry(SegmentedLogStorage log, long index) {
         return Objects.requireNonNull(log.getEntry(index), () -> "no entry " + index);
     }
 
-    /** The log holds exactly {@code expected}, and neither more nor less than that by any of its questions. */
-    @SuppressWarnings("deprecation") // the engine deprecates getTerm, which is still part of the contract
+    /** Asserts that the log's bounds, entries and terms match {@code expected} exactly. */
+    @SuppressWarnings("deprecation") // SOFAJRaft deprecates getTerm, which is still part of the contract
     static void assertHolds(SegmentedLogStorage log, long firstIndex, List<LogEntry> expected) {
         assertThat(log.getFirstLogIndex()).as("first index").isEqualTo(firstIndex);
         assertThat(log.getLastLogIndex()).as("last index").isEqualTo(firstIndex + expected.size() - 1);

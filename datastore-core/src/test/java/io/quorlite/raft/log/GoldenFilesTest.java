@@ -19,10 +19,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Files of format version 1 as they were first written. They must open for as long as the version is supported, and
- * what is written today must be the same bytes; a change of the format is a new version with a folder of its own.
+ * Golden files of format version 1. They must stay readable while that version is supported, and the current code must
+ * write identical bytes. A format change needs a new version with its own folder.
  *
- * <p>Run with {@code -Dgolden.write=<folder>} to write them.
+ * <p>Run with {@code -Dgolden.write=<folder>} to write the files.
  */
 class GoldenFilesTest {
     private static final String SEGMENT = "00000000000000000001.segment";

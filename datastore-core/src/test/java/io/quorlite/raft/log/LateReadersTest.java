@@ -43,8 +43,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The engine's own log manager over our log: it reports an entry that a reader does not find any more as damage, and
- * stops.
+ * Tests SOFAJRaft's log manager on top of our log. The manager treats an entry that vanishes during a read as
+ * corruption, and stops.
  */
 @Timeout(180)
 @RealTime
@@ -60,7 +60,7 @@ class LateReadersTest {
     private SegmentedLogStorage log;
     private volatile @Nullable Gate gate;
 
-    /** Stops the reader that comes next between the engine's look at the bounds of the log and its question to ours. */
+    /** Blocks the next reader after SOFAJRaft has checked the log's bounds and before it reads from our log. */
     private static final class Gate {
         final CountDownLatch reached = new CountDownLatch(1);
         final CountDownLatch open = new CountDownLatch(1);
@@ -97,7 +97,7 @@ class LateReadersTest {
 
     @Test
     @SuppressWarnings("deprecation") // see Entries.assertHolds
-    void anEntryThatIsCutIsThereForWhoIsOnTheWayToIt() throws Exception {
+    void compactionKeepsEntryForInFlightReader() throws Exception {
         append(run(1, 1000, 1, 200));
         Gate late = new Gate();
         CompletableFuture<LogEntry> read = read(5, late);
@@ -117,10 +117,10 @@ class LateReadersTest {
     }
 
     /**
-     * Without it the engine would send a follower the whole database, or fail where it knows that the entry was there.
+     * Without the term, SOFAJRaft would send the follower a snapshot, or fail because it expects the entry to exist.
      */
     @Test
-    void soIsItsTerm() throws Exception {
+    void compactionKeepsTermForInFlightReader() throws Exception {
         append(run(1, 1000, 1, 200));
         Gate late = new Gate();
         gate = late;
@@ -135,14 +135,14 @@ class LateReadersTest {
     }
 
     @Test
-    void soIsOneInWhosePlaceAnotherComes() throws Exception {
+    void truncationWaitsForInFlightReader() throws Exception {
         append(run(1, 100, 1, 200));
         stop();
-        start(); // what is not applied is in the manager's memory, unless it was there before the manager
+        start(); // restart, because the manager would serve unapplied entries from memory
         Gate late = new Gate();
         CompletableFuture<LogEntry> read = read(80, late);
 
-        CompletableFuture<Status> appended = appendLater(run(71, 110, 2, 100)); // of another leader
+        CompletableFuture<Status> appended = appendLater(run(71, 110, 2, 100)); // conflicting entries from a new leader
         awaitWaitingCut();
         late.open.countDown();
 
@@ -153,7 +153,7 @@ class LateReadersTest {
     }
 
     @Test
-    void soIsOneOfALogThatBeginsAnewBehindACopy() throws Exception {
+    void resetAfterSnapshotWaitsForInFlightReader() throws Exception {
         append(run(1, 100, 1, 200));
         Gate late = new Gate();
         CompletableFuture<LogEntry> read = read(80, late);
@@ -168,17 +168,17 @@ class LateReadersTest {
         assertThat(errors).isEmpty();
     }
 
-    /** Found within 32 cuts, before. */
+    /** Without {@code LateReaders}, this test fails within about 32 compactions. */
     @Test
     @Full
-    void aReaderThatFollowsAtADistanceFindsEverythingWhileTheLogIsCut() throws Exception {
+    void laggingReaderFindsAllEntriesDuringConcurrentCompaction() throws Exception {
         int cuts = 60;
         int interval = 2000;
         AtomicBoolean over = new AtomicBoolean();
         CompletableFuture<Long> reader = CompletableFuture.supplyAsync(() -> {
             long found = 0;
             while (!over.get() && errors.isEmpty()) {
-                long first = manager.getFirstLogIndex(); // as a follower would that is about to be left behind
+                long first = manager.getFirstLogIndex(); // reads like a follower that is about to fall off the log
                 for (long index = first; index < first + 50; index++) {
                     found += manager.getEntry(index) == null ? 0 : 1;
                 }
@@ -225,7 +225,7 @@ class LateReadersTest {
         return read;
     }
 
-    /** On return they are durable, applied, and not in the manager's memory any more. */
+    /** Appends entries and waits until they are durable, applied and evicted from the manager's memory. */
     private void append(List<LogEntry> entries) throws Exception {
         LogId last = entries.get(entries.size() - 1).getId().copy();
         assertThat(appendLater(entries).get(60, TimeUnit.SECONDS).isOk()).isTrue();
@@ -244,11 +244,11 @@ class LateReadersTest {
         return done;
     }
 
-    /** The engine cuts at the snapshot before the one that it is told of. */
+    /** Compacts the log before {@code first}. Sets two snapshots, because SOFAJRaft compacts up to the previous one. */
     private void cutBefore(long first) throws ExecutionException, InterruptedException {
         manager.setSnapshot(record(first - 1));
         manager.setSnapshot(record(first));
-        manager.getLastLogIndex(true); // the log's thread has come past the cut
+        manager.getLastLogIndex(true); // waits until the log thread has processed the compaction
     }
 
     private static SnapshotMeta record(long index) {

@@ -18,7 +18,10 @@ import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What a crash leaves is repaired; what it cannot leave is refused. The log has five entries of one append each. */
+/**
+ * Tests that states a crash can cause are repaired, and that other corruption is rejected. The log has five entries,
+ * each from its own append.
+ */
 class LogDamageTest {
     private static final Path DIRECTORY = Path.of("log");
     private static final Path FIRST = DIRECTORY.resolve("00000000000000000001.segment");
@@ -52,7 +55,7 @@ class LogDamageTest {
         return changed;
     }
 
-    /** The first segment with the bytes from {@code from} on zero. */
+    /** Returns the first segment's content with all bytes from {@code from} on zeroed. */
     private byte[] zeroedFrom(int from) throws IOException {
         byte[] content = disk.content(FIRST);
         Arrays.fill(content, from, content.length, (byte) 0);
@@ -65,7 +68,9 @@ class LogDamageTest {
         return changed;
     }
 
-    /** Opens, appends two entries and opens again: a repair must leave a log that goes on. */
+    /**
+     * Asserts that the log opens with the given number of entries, and still works: appends two more and reopens it.
+     */
     private void assertOpensWith(SimulatedDisk changed, int entries) throws IOException {
         List<LogEntry> expected = new ArrayList<>(run(1, entries, 1, ENTRY_BYTES));
         SegmentedLogStorage log = open(changed);
@@ -81,7 +86,7 @@ class LogDamageTest {
     }
 
     @Test
-    void cutsALastRecordThatWasTornAtAnyByte() throws IOException {
+    void truncatesLastRecordTornAtAnyByte() throws IOException {
         for (int at = LAST_RECORD_AT; at < END; at++) {
             boolean whole = isZero(disk.content(FIRST), at, END);
             assertOpensWith(with(FIRST, zeroedFrom(at)), whole ? 5 : 4);
@@ -102,8 +107,8 @@ class LogDamageTest {
     }
 
     @Test
-    void refusesAnyFlippedBitInARecordThatAnotherFollows() throws IOException {
-        // without the mark: the next append alone proves that the earlier ones were durable
+    void rejectsBitFlipInAnyRecordButTheLast() throws IOException {
+        // Without the mark, only the next append proves that the earlier ones were durable.
         byte[] content = zeroedFrom(END);
         for (int bit = 0; bit < LAST_RECORD_AT * 8; bit++) {
             assertRefused(with(FIRST, flipped(content, bit)), "bit " + bit);
@@ -111,7 +116,7 @@ class LogDamageTest {
     }
 
     @Test
-    void refusesAnyFlippedBitInTheLastRecordWhileItsMarkIsThere() throws IOException {
+    void rejectsBitFlipInLastRecordIfMarkIsPresent() throws IOException {
         byte[] content = disk.content(FIRST);
         for (int bit = LAST_RECORD_AT * 8; bit < END * 8; bit++) {
             assertRefused(with(FIRST, flipped(content, bit)), "bit " + bit);
@@ -119,11 +124,11 @@ class LogDamageTest {
     }
 
     /**
-     * The limit of what can be known: the mark is not forced. Where it is missing, a flipped bit in the last record
-     * looks just like a torn append, which was never acknowledged, and must be cut for the log to open after a crash.
+     * A known limitation: the mark is not synced. Without it, a flipped bit in the last record looks like a torn,
+     * unacknowledged append, which must be truncated so that the log opens after a crash.
      */
     @Test
-    void cutsALastRecordWithAFlippedBitWhereNothingProvesItWasDurable() throws IOException {
+    void truncatesCorruptLastRecordIfMarkIsMissing() throws IOException {
         byte[] content = zeroedFrom(END);
         for (int bit = LAST_RECORD_AT * 8; bit < END * 8; bit += 5) {
             assertOpensWith(with(FIRST, flipped(content, bit)), 4);
@@ -131,7 +136,7 @@ class LogDamageTest {
     }
 
     @Test
-    void losesNothingWithADamagedMark() throws IOException {
+    void corruptMarkLosesNoEntries() throws IOException {
         byte[] content = disk.content(FIRST);
         for (int bit = END * 8; bit < (END + RecordHeader.BYTES) * 8; bit++) {
             assertOpensWith(with(FIRST, flipped(content, bit)), 5);
@@ -139,7 +144,7 @@ class LogDamageTest {
     }
 
     @Test
-    void refusesARecordOverwrittenByZerosOrNoise() throws IOException {
+    void rejectsRecordOverwrittenByZerosOrNoise() throws IOException {
         for (int record = 0; record < 5; record++) {
             int at = SegmentHeader.BYTES + record * RECORD_BYTES;
             byte[] zeros = disk.content(FIRST);
@@ -152,7 +157,7 @@ class LogDamageTest {
     }
 
     @Test
-    void saysWhereTheDamageIs() throws IOException {
+    void reportsFileOffsetAndIndexOfCorruption() throws IOException {
         SimulatedDisk changed =
                 with(FIRST, flipped(disk.content(FIRST), (SegmentHeader.BYTES + RECORD_BYTES + 60) * 8));
 
@@ -162,9 +167,12 @@ class LogDamageTest {
                 .hasMessageContaining("index 2");
     }
 
-    /** Pages of one write reach the disk in any order: a later record of the same append proves nothing. */
+    /**
+     * The pages of one write reach the disk in any order, so a later record of the same append does not prove
+     * durability.
+     */
     @Test
-    void cutsATornAppendWhoseLaterRecordsReachedTheDisk() throws IOException {
+    void truncatesTornAppendWhoseLaterRecordsReachedDisk() throws IOException {
         SegmentedLogStorage log = open(disk);
         log.appendEntries(run(6, 8, 1, ENTRY_BYTES));
         disk.restartProcess();
@@ -178,13 +186,13 @@ class LogDamageTest {
     }
 
     @Test
-    void neverTakesRemainsOfATornAppendForNewEntries() throws IOException {
+    void neverMistakesRemainsOfTornAppendForEntries() throws IOException {
         SegmentedLogStorage log = open(disk);
         log.appendEntries(run(6, 8, 1, ENTRY_BYTES));
         disk.restartProcess();
         byte[] content = zeroedFrom(END + 3 * RECORD_BYTES);
         Arrays.fill(content, END, END + 8, (byte) 0);
-        // A new entry 6 of the same size ends exactly where the old entry 7 stands.
+        // A new entry 6 of the same size ends exactly where the old entry 7 starts.
         LogEntry other = data(60, 1, ENTRY_BYTES);
         other.setId(new LogId(6, 1));
         List<LogEntry> expected = new ArrayList<>(run(1, 5, 1, ENTRY_BYTES));
@@ -193,13 +201,13 @@ class LogDamageTest {
         for (int seed = 0; seed < 20; seed++) {
             SimulatedDisk torn = with(FIRST, content);
             assertThat(open(torn).appendEntry(other)).isTrue();
-            torn.restartAfterPowerLoss(new Random(seed)); // the mark, which covers the old entry 7, may be lost
+            torn.restartAfterPowerLoss(new Random(seed)); // the mark that overwrites the old entry 7 may be lost
             assertHolds(open(torn), 1, expected);
         }
     }
 
     @Test
-    void neverBringsTruncatedEntriesBackBehindNewOnes() throws IOException {
+    void truncatedEntriesDoNotReappearAfterNewAppend() throws IOException {
         SegmentedLogStorage log = open(disk);
         assertThat(log.truncateSuffix(2)).isTrue();
         assertThat(log.appendEntry(data(3, 2, ENTRY_BYTES))).isTrue();
@@ -211,7 +219,7 @@ class LogDamageTest {
     }
 
     @Test
-    void refusesDamageInAnOlderSegmentAndLostSegments() throws IOException {
+    void rejectsCorruptTruncatedOrMissingSegments() throws IOException {
         SegmentedLogStorage log = open(disk);
         log.appendEntries(run(6, 200, 1, ENTRY_BYTES));
         log.shutdown();
@@ -235,7 +243,7 @@ class LogDamageTest {
     }
 
     @Test
-    void refusesALostOrDamagedState() throws IOException {
+    void rejectsMissingOrCorruptStateFile() throws IOException {
         Path state = DIRECTORY.resolve("state");
         SimulatedDisk lost = disk.copy();
         lost.delete(state);
@@ -245,7 +253,7 @@ class LogDamageTest {
     }
 
     @Test
-    void refusesALogThatEndsBeforeItsFirstIndex() throws IOException {
+    void rejectsLogThatEndsBeforeItsFirstIndex() throws IOException {
         SegmentedLogStorage log = open(disk);
         log.truncatePrefix(5);
         disk.restartProcess();
@@ -256,7 +264,7 @@ class LogDamageTest {
     }
 
     @Test
-    void refusesASegmentUnderAnotherName() throws IOException {
+    void rejectsRenamedSegment() throws IOException {
         SimulatedDisk changed = disk.copy();
         changed.rename(FIRST, DIRECTORY.resolve("00000000000000000002.segment"));
 
@@ -264,7 +272,7 @@ class LogDamageTest {
     }
 
     @Test
-    void stopsOnDamageThatShowsWhileItRuns() throws IOException {
+    void stopsOnCorruptionFoundAtRunTime() throws IOException {
         SegmentedLogStorage log = SegmentedLogStorage.open(
                 disk, DIRECTORY, new LogOptions(4096, 1024, 1, 0), Runnable::run, () -> ++salt, failures::add);
         disk.replace(FIRST, flipped(disk.content(FIRST), (SegmentHeader.BYTES + 60) * 8));

@@ -16,15 +16,15 @@ import java.util.Random;
 import java.util.function.UnaryOperator;
 
 /**
- * A log on a disk that may fail, beside the list it should be. A call that was not acknowledged may have happened or
- * not, and the next open must show one of the two; everything else must be as acknowledged.
+ * Checks a log on a faulty disk against a list as its model. After a restart, an unacknowledged call may or may not
+ * have taken effect, and all acknowledged calls must have.
  */
 final class LogMachine {
     private static final Path DIRECTORY = Path.of("log");
-    /** Small, so that a few entries fill a segment and some are larger than one. */
+    /** Small sizes, so that a few entries fill a segment and some exceed one. */
     private static final LogOptions OPTIONS = new LogOptions(2048, 1024, 4, 2000);
 
-    /** What a log may hold. */
+    /** One possible content of the log. */
     record Model(long firstIndex, List<LogEntry> entries) {
         Model {
             entries = List.copyOf(entries);
@@ -64,7 +64,7 @@ final class LogMachine {
     private int salt;
     private long term = 1;
 
-    /** What the stores see of {@link #disk}; something else only where a defect is planted. */
+    /** The view of {@link #disk} that the log uses. It differs only if a defect is injected. */
     private final Disk seen;
 
     LogMachine() {
@@ -76,9 +76,11 @@ final class LogMachine {
         log = openLog();
     }
 
-    /** @param losePowerIn the change of the disk at which the power fails; 0 for none */
+    /**
+     * @param losePowerIn the number of the disk change at which the power fails; 0 for no failure
+     */
     void append(int count, int bytes, boolean newTerm, int losePowerIn, long seed) {
-        // a term that an earlier append may have left behind must never come again with other entries
+        // Never reuse a term for different entries: an earlier append may have left some on disk.
         term = Math.max(term, model.lastTerm()) + (newTerm ? 1 : 0);
         List<LogEntry> entries = new ArrayList<>();
         for (int i = 0; i < count; i++) {
@@ -124,7 +126,7 @@ final class LogMachine {
         recover(new Random(seed), againDuringOpen, List.of(model));
     }
 
-    /** An append whose sync fails: nothing is known of it, and the log stops until the process has started again. */
+    /** Appends with a failing sync. The outcome is unknown, and the log must reject changes until it is reopened. */
     void appendWithFailingSync(int count, int bytes, long seed) {
         disk.failNextForce();
         term = Math.max(term, model.lastTerm());
@@ -143,7 +145,7 @@ final class LogMachine {
         assertIsOneOf(possible);
     }
 
-    /** One bit of the log changes while nobody looks: the next open must refuse, or find every entry as it was. */
+    /** Flips one bit in a copy of the closed log. Opening the copy must either fail or return all entries unchanged. */
     void flipBit(Random random) {
         log.shutdown();
         disk.restartProcess();
@@ -220,7 +222,7 @@ final class LogMachine {
         }
     }
 
-    /** The log shows one of {@code possible}, which then is what it must go on showing. */
+    /** Asserts that the log matches one of {@code possible}, which becomes the model from now on. */
     private void assertIsOneOf(List<Model> possible) {
         model = possible.stream()
                 .filter(candidate -> candidate.firstIndex() == log.getFirstLogIndex()
@@ -235,7 +237,7 @@ final class LogMachine {
         assertThat(failures).isEmpty();
     }
 
-    /** A fresh open hands exactly the configurations of the log to the engine. */
+    /** Asserts that a reopened log passes exactly its configuration entries to SOFAJRaft. */
     void assertConfigurationsSurvive() {
         restartProcess(true);
         ConfigurationManager configurations = new ConfigurationManager();

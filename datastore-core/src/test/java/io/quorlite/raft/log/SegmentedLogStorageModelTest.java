@@ -13,12 +13,12 @@ import net.jqwik.api.state.Action;
 import net.jqwik.api.state.ActionChain;
 import net.jqwik.api.state.Transformer;
 
-/** Random calls, crashes and losses of power, at any change of the disk, against a list. */
+/** Checks the log against a list model under random calls, crashes, and power failures at any disk change. */
 @SingleJdk
 @Full
 class SegmentedLogStorageModelTest {
     @Property(tries = 400)
-    void keepsWhatItAcknowledgedAndBringsNothingBack(@ForAll("chains") ActionChain<LogMachine> chain) {
+    void keepsAcknowledgedEntriesAndNeverResurrectsDroppedOnes(@ForAll("chains") ActionChain<LogMachine> chain) {
         LogMachine machine = chain.run();
 
         machine.assertConfigurationsSurvive();
@@ -36,7 +36,10 @@ class SegmentedLogStorageModelTest {
                 .withMaxTransformations(40);
     }
 
-    /** Mostly no loss of power, else at one of the next changes. */
+    /**
+     * Generates 0 (no power failure) in most cases, and otherwise the number of the disk change at which the power
+     * fails.
+     */
     private static Arbitrary<Integer> powerLoss() {
         return Arbitraries.frequencyOf(
                 Tuple.of(3, Arbitraries.just(0)),

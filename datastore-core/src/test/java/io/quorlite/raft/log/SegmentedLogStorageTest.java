@@ -76,7 +76,7 @@ class SegmentedLogStorageTest {
     }
 
     @Test
-    void handsTheConfigurationsOfTheLogToTheEngine() throws IOException {
+    void passesRecoveredConfigurationsToSofaJraft() throws IOException {
         LogEntry first = configuration(1, 1, "a:1");
         LogEntry second = configuration(3, 1, "a:1", "b:2");
         second.setOldPeers(peers("a:1"));
@@ -99,7 +99,7 @@ class SegmentedLogStorageTest {
 
     @Test
     void appendsWithOneWriteAndOneForce() throws IOException {
-        // enough is allocated ahead
+        // The default options preallocate enough, so the append writes no zeros.
         SegmentedLogStorage log = SegmentedLogStorage.open(
                 disk, DIRECTORY, LogOptions.DEFAULT, Runnable::run, () -> ++salt, failures::add);
         log.appendEntry(data(1, 1, 10));
@@ -131,7 +131,7 @@ class SegmentedLogStorageTest {
     }
 
     @Test
-    void forcesBothFilesOfAnAppendThatNeedsTwo() throws IOException {
+    void syncsBothSegmentsOfAppendThatSpansTwo() throws IOException {
         SegmentedLogStorage log = open();
 
         assertThat(log.appendEntries(run(1, 6, 1, 1000))).isEqualTo(6);
@@ -143,7 +143,7 @@ class SegmentedLogStorageTest {
 
     @Test
     @SuppressWarnings("deprecation") // see Entries.assertHolds
-    void knowsTermsWithoutReading() throws IOException {
+    void returnsTermsWithoutDiskReads() throws IOException {
         SegmentedLogStorage log = open();
         for (long index = 1; index <= 100; index++) {
             log.appendEntry(data(index, 1 + index / 10, 100));
@@ -159,7 +159,7 @@ class SegmentedLogStorageTest {
     }
 
     @Test
-    void readsAnEntryThatIsAskedForAgainOnce() throws IOException {
+    void cachesEntryReadFromDisk() throws IOException {
         SegmentedLogStorage log = open();
         log.appendEntries(run(1, 100, 1, 100));
         log.getEntry(3);
@@ -171,7 +171,7 @@ class SegmentedLogStorageTest {
     }
 
     @Test
-    void givesEachCallerAnEntryOfItsOwn() throws IOException {
+    void returnsIndependentCopyToEachCaller() throws IOException {
         SegmentedLogStorage log = open();
         log.appendEntry(data(1, 1, 10));
 
@@ -207,7 +207,7 @@ class SegmentedLogStorageTest {
     }
 
     @Test
-    void truncatesAtBothEndsAndAppendsOn() throws IOException {
+    void appendsAfterTruncatingBothEnds() throws IOException {
         SegmentedLogStorage log = open();
         log.appendEntries(run(1, 50, 1, 300));
 
@@ -224,7 +224,7 @@ class SegmentedLogStorageTest {
     }
 
     @Test
-    void doesNothingWhereThereIsNothingToTruncate() throws IOException {
+    void truncationOutsideLogIsNoOp() throws IOException {
         SegmentedLogStorage log = open();
         log.appendEntries(run(1, 5, 1, 10));
 
@@ -236,7 +236,7 @@ class SegmentedLogStorageTest {
     }
 
     @Test
-    void startsBehindASnapshotThatIsAheadOfTheLog() throws IOException {
+    void prefixTruncationPastLastEntryEmptiesLog() throws IOException {
         SegmentedLogStorage log = open();
         log.appendEntries(run(1, 5, 1, 10));
 
@@ -249,7 +249,7 @@ class SegmentedLogStorageTest {
     }
 
     @Test
-    void startsAnewAfterReset() throws IOException {
+    void isEmptyAtNewIndexAfterReset() throws IOException {
         SegmentedLogStorage log = open();
         log.appendEntries(run(1, 50, 5, 300));
 
@@ -262,7 +262,7 @@ class SegmentedLogStorageTest {
     }
 
     @Test
-    void refusesAGapAndStops() throws IOException {
+    void rejectsIndexGapAndStops() throws IOException {
         SegmentedLogStorage log = open();
         log.appendEntries(run(1, 5, 1, 10));
 
@@ -275,7 +275,7 @@ class SegmentedLogStorageTest {
     }
 
     @Test
-    void refusesATermThatGoesBack() throws IOException {
+    void rejectsDecreasingTerm() throws IOException {
         SegmentedLogStorage log = open();
         log.appendEntry(data(1, 5, 10));
 
@@ -285,7 +285,7 @@ class SegmentedLogStorageTest {
     }
 
     @Test
-    void refusesEverythingAfterAFailedForce() throws IOException {
+    void rejectsAllChangesAfterFailedSync() throws IOException {
         SegmentedLogStorage log = open();
         log.appendEntries(run(1, 3, 1, 10));
         disk.failNextForce();
@@ -305,17 +305,17 @@ class SegmentedLogStorageTest {
     }
 
     @Test
-    void writesAgainWhatAFailedForceLeftInTheCacheOnly() throws IOException {
+    void reopenRewritesRecordsLeftUnsyncedByFailedSync() throws IOException {
         List<LogEntry> expected = new ArrayList<>(run(1, 3, 1, 10));
         expected.addAll(run(4, 5, 1, 1500));
         SegmentedLogStorage log = open();
         log.appendEntries(run(1, 3, 1, 10));
         disk.failNextForce();
-        // larger than a sector: those in the middle are written again only if that is meant
+        // The entries span several sectors, so the middle ones reach the disk only if recovery rewrites them.
         log.appendEntries(run(4, 5, 1, 1500));
         disk.restartProcess();
 
-        // The cache still has the two, so this open shows them, and they may be acknowledged from now on.
+        // The page cache still has both entries, so this open returns them, and they may be acknowledged from now on.
         assertHolds(open(), 1, expected);
 
         disk.restartAfterPowerLoss(new Random(1));
@@ -323,7 +323,7 @@ class SegmentedLogStorageTest {
     }
 
     @Test
-    void answersNothingAfterShutdown() throws IOException {
+    void rejectsAppendsAndDiskReadsAfterShutdown() throws IOException {
         SegmentedLogStorage log = open();
         log.appendEntries(run(1, 50, 1, 100));
 
@@ -357,7 +357,7 @@ class SegmentedLogStorageTest {
     }
 
     @Test
-    void doesNotGrowItsFileWithEachAppend(@TempDir Path directory) throws IOException {
+    void preallocatesSoThatAppendsDoNotGrowFile(@TempDir Path directory) throws IOException {
         SegmentedLogStorage log = SegmentedLogStorage.open(
                 Disk.local(), directory, LogOptions.DEFAULT, Runnable::run, () -> 7, failures::add);
         log.appendEntry(data(1, 1, 100));

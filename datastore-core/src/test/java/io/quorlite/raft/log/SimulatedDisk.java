@@ -18,22 +18,22 @@ import java.util.TreeSet;
 import org.slf4j.LoggerFactory;
 
 /**
- * A disk in memory that behaves as badly as a real one may. Until a file is forced, each of its sectors that was
- * written may be lost or keep any of its versions, or a mixture of two; until a directory is synced, each name that
- * changed may have its old or its new meaning, whatever became of the others. A force that fails drops what it should
- * have written and leaves it in the cache looking clean.
+ * An in-memory disk with the worst-case behaviour of a real one. Until a file is synced, a power failure can leave each
+ * written sector with any of its versions, or a mix of two. Until a directory is synced, each changed entry can
+ * independently be old or new. A failed sync discards the pending writes but leaves them in the page cache, marked
+ * clean.
  */
 public final class SimulatedDisk implements Disk {
     static {
-        // Every loss of power is an error to the stores, and tests cause thousands of them.
+        // The stores log every power failure as an error, and tests cause thousands.
         ((Logger) LoggerFactory.getLogger(SimulatedDisk.class.getPackageName())).setLevel(Level.OFF);
     }
 
     private static final int SECTOR_BYTES = 512;
 
-    /** What a process finds. */
+    /** The directory entries that a process sees. */
     private final Map<Path, Inode> names = new TreeMap<>();
-    /** What the disk holds for certain. */
+    /** The directory entries that survive a power failure. */
     private final Map<Path, Inode> durableNames = new TreeMap<>();
 
     private final Set<Path> directories = new HashSet<>();
@@ -47,7 +47,10 @@ public final class SimulatedDisk implements Disk {
     private int reads;
     private int directorySyncs;
 
-    /** The power fails with the {@code changes}-th change from now: it may or may not happen, and all after it fail. */
+    /**
+     * Schedules a power failure at the {@code changes}-th change from now. That change may or may not take effect, and
+     * all later ones fail.
+     */
     public synchronized void losePowerIn(long changes) {
         changesUntilPowerLoss = changes;
     }
@@ -56,17 +59,17 @@ public final class SimulatedDisk implements Disk {
         return changesUntilPowerLoss > 0;
     }
 
-    /** The next force fails, once. */
+    /** Makes the next sync fail, once. */
     public synchronized void failNextForce() {
         failNextForce = true;
     }
 
-    /** The process dies and starts again: nothing is lost, but its handles are. */
+    /** Simulates a process restart: open handles become invalid, but no data is lost. */
     public synchronized void restartProcess() {
         generation++;
     }
 
-    /** The power comes back. What was not made durable is there, or not, or half, as {@code random} decides. */
+    /** Restores power. {@code random} decides whether each unsynced change is kept, lost or torn. */
     public synchronized void restartAfterPowerLoss(Random random) {
         generation++;
         changesUntilPowerLoss = Long.MAX_VALUE;
@@ -107,13 +110,13 @@ public final class SimulatedDisk implements Disk {
         return directorySyncs;
     }
 
-    /** The content of a file, to look at. */
+    /** Returns a copy of a file's content. */
     public synchronized byte[] content(Path file) throws IOException {
         Inode inode = existing(file);
         return Arrays.copyOf(inode.content, inode.size);
     }
 
-    /** Replaces the content of a file, on the disk, too. */
+    /** Durably replaces a file's content. */
     public synchronized void replace(Path file, byte[] content) throws IOException {
         Inode inode = existing(file);
         inode.content = content.clone();
@@ -121,7 +124,7 @@ public final class SimulatedDisk implements Disk {
         inode.makeAllDurable();
     }
 
-    /** Another disk with the same files, all durable. */
+    /** Returns a new disk with the same files, all durable. */
     public synchronized SimulatedDisk copy() {
         SimulatedDisk copy = new SimulatedDisk();
         copy.directories.addAll(directories);
@@ -144,7 +147,7 @@ public final class SimulatedDisk implements Disk {
         return inode;
     }
 
-    /** Counts a change; returns whether it is the one that the power fails with. */
+    /** Counts a change, and returns whether the power fails during it. */
     private boolean change() throws IOException {
         if (changesUntilPowerLoss <= 0) {
             throw new IOException("no power");
@@ -224,13 +227,13 @@ public final class SimulatedDisk implements Disk {
         });
     }
 
-    /** A file's bytes in the cache and on the disk. */
+    /** A file's content in the page cache and on the disk. */
     private static final class Inode {
         byte[] content = new byte[SECTOR_BYTES];
         int size;
         byte[] durable = new byte[0];
         int durableSize;
-        /** For each sector written since the last force, what it held after each write, oldest first. */
+        /** For each sector written since the last sync, its content after each write, oldest first. */
         final Map<Integer, List<byte[]>> versions = new TreeMap<>();
 
         void write(byte[] bytes, int position) {
@@ -245,7 +248,7 @@ public final class SimulatedDisk implements Disk {
             }
         }
 
-        /** Writes back what looks dirty, and only that. */
+        /** Writes back only the dirty sectors. */
         void force() {
             durable = Arrays.copyOf(durable, size);
             for (int sector : versions.keySet()) {

@@ -5,8 +5,8 @@ import java.util.Random;
 import java.util.function.UnaryOperator;
 
 /**
- * A member's log and votes through appends, truncations, failed syncs, flipped bits and losses of power at any write,
- * in one thread. One seed is one run; what is broken is thrown.
+ * A single-threaded simulation of a member's log and vote store under appends, truncations, failed syncs, bit flips and
+ * power failures at any write. The seed determines the run, and any violation throws.
  */
 final class StoresSimulation {
     private StoresSimulation() {}

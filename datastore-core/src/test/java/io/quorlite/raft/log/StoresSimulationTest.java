@@ -30,22 +30,22 @@ class StoresSimulationTest {
 
     @Test
     @Full
-    void keepsWhatItAcknowledged() {
+    void keepsAcknowledgedWrites() {
         for (long seed : Seeds.take(SEEDS)) {
-            keepsWhatItAcknowledgedWithSeed(seed);
+            keepsAcknowledgedWritesWithSeed(seed);
         }
     }
 
     @Hunt
     @Test
-    void keepsWhatItAcknowledgedWithFreshSeeds() throws Exception {
-        SeedLoop.run("stores", MINUTES, this::keepsWhatItAcknowledgedWithSeed);
+    void keepsAcknowledgedWritesWithRandomSeeds() throws Exception {
+        SeedLoop.run("stores", MINUTES, this::keepsAcknowledgedWritesWithSeed);
     }
 
-    /** Seeds that once failed. */
+    /** Runs seeds that have failed before. */
     @ParameterizedTest
     @ValueSource(longs = {0})
-    void keepsWhatItAcknowledgedWithSeed(long seed) {
+    void keepsAcknowledgedWritesWithSeed(long seed) {
         try {
             StoresSimulation.run(seed, STEPS, disk -> disk);
         } catch (RuntimeException | AssertionError e) {
@@ -83,7 +83,7 @@ class StoresSimulationTest {
 
     @ParameterizedTest
     @MethodSource("mutants")
-    void findsPlantedDefects(String defect) {
+    void detectsInjectedDefects(String defect) {
         UnaryOperator<Disk> mutant = Objects.requireNonNull(MUTANTS.get(defect));
         for (long seed = 1; seed <= MUTANT_SEEDS; seed++) {
             try {

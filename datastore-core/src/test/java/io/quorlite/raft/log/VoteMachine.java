@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.function.UnaryOperator;
 
-/** A vote file on a disk that may fail, beside what the member has told others: that must never be taken back. */
+/** Checks a vote store on a faulty disk against the votes that it acknowledged, which must never be lost or changed. */
 final class VoteMachine {
     private static final Path DIRECTORY = Path.of("vote");
     private static final List<PeerId> CANDIDATES =
@@ -22,7 +22,7 @@ final class VoteMachine {
     private final SimulatedDisk disk = new SimulatedDisk();
     private final Disk seen;
     private final List<Throwable> failures = new ArrayList<>();
-    /** Whom the member said it votes for, by term. */
+    /** The acknowledged vote of each term. */
     private final Map<Long, PeerId> told = new HashMap<>();
 
     private long toldTerm;
@@ -41,7 +41,7 @@ final class VoteMachine {
         }
     }
 
-    /** Is asked for its vote as the engine is: it gives none in a term in which it gave another. */
+    /** Casts a random vote as SOFAJRaft would, which never votes twice in a term. */
     void vote(Random random, boolean losePower) {
         disk.losePowerIn(losePower ? 1 + random.nextInt(6) : Long.MAX_VALUE);
         long term = votes.getTerm() + random.nextInt(2);

@@ -75,7 +75,7 @@ class VoteStoreTest {
     }
 
     @Test
-    void forgetsTheVoteWithItsTerm() throws IOException {
+    void newTermClearsVote() throws IOException {
         VoteStore store = open();
         store.setTermAndVotedFor(3, A);
 
@@ -100,7 +100,7 @@ class VoteStoreTest {
     }
 
     @Test
-    void refusesToTakeAVoteBackOrToGoBackInTerms() throws IOException {
+    void rejectsWithdrawnVoteAndDecreasingTerm() throws IOException {
         VoteStore store = open();
         store.setTermAndVotedFor(3, A);
         assertThat(store.setTermAndVotedFor(3, PeerId.emptyPeer())).isFalse();
@@ -110,7 +110,7 @@ class VoteStoreTest {
     }
 
     @Test
-    void refusesEverythingAfterAFailedForce() throws IOException {
+    void rejectsAllChangesAfterFailedSync() throws IOException {
         VoteStore store = open();
         store.setTermAndVotedFor(3, A);
         disk.failNextForce();
@@ -125,7 +125,7 @@ class VoteStoreTest {
     }
 
     @Test
-    void writesAgainWhatAFailedForceLeftInTheCacheOnly() throws IOException {
+    void reopenRewritesVoteLeftUnsyncedByFailedSync() throws IOException {
         VoteStore store = open();
         store.setTermAndVotedFor(3, A);
         disk.failNextForce();
@@ -139,9 +139,9 @@ class VoteStoreTest {
     }
 
     @Test
-    void refusesAnyFlippedBitInTheNewestSlot() throws IOException {
+    void rejectsBitFlipInNewestSlotExceptInEndMark() throws IOException {
         votes(4);
-        byte[] content = disk.content(FILE); // sequence 6, the first slot
+        byte[] content = disk.content(FILE); // the newest value has sequence 6, in the first slot
         for (int bit = 0; bit < 504 * 8; bit++) {
             SimulatedDisk changed = flipped(content, bit);
             assertThatThrownBy(() -> open(changed)).as("bit %d", bit).isInstanceOf(CorruptLogException.class);
@@ -152,7 +152,7 @@ class VoteStoreTest {
     }
 
     @Test
-    void neverGoesBackForAFlippedBitInTheOlderSlot() throws IOException {
+    void bitFlipInOlderSlotKeepsNewestVote() throws IOException {
         votes(4);
         byte[] content = disk.content(FILE);
         for (int bit = SECOND_SLOT * 8; bit < (SECOND_SLOT + 504) * 8; bit++) {
@@ -161,7 +161,7 @@ class VoteStoreTest {
     }
 
     @Test
-    void refusesASlotOfZerosHoweverFewVotesThereWere() throws IOException {
+    void rejectsZeroedSlotRegardlessOfVoteCount() throws IOException {
         open();
         for (int last = 0; last <= 4; last++) {
             if (last > 0) {
@@ -181,7 +181,7 @@ class VoteStoreTest {
     }
 
     @Test
-    void fallsBackForAWriteTornAtAnyByteAndGoesOn() throws IOException {
+    void fallsBackToPreviousVoteAfterWriteTornAtAnyByte() throws IOException {
         votes(4);
         byte[] before = disk.content(FILE);
         disk.restartProcess();
@@ -226,7 +226,7 @@ class VoteStoreTest {
     }
 
     @Property(tries = 1000)
-    void remembersEveryAcknowledgedVoteThroughLossesOfPower(@ForAll long seed) throws IOException {
+    void keepsAcknowledgedVotesThroughPowerFailures(@ForAll long seed) throws IOException {
         Random random = new Random(seed);
         SimulatedDisk shaky = new SimulatedDisk();
         List<Throwable> errors = new ArrayList<>();
@@ -254,7 +254,7 @@ class VoteStoreTest {
         assertThat(last.getVotedFor()).isEqualTo(last.getTerm() == 0 ? PeerId.emptyPeer() : expected);
     }
 
-    /** Terms 1 to {@code last}, each with a vote for A. */
+    /** Stores a vote for A in each of the terms 1 to {@code last}. */
     private void votes(int last) throws IOException {
         VoteStore store = open();
         for (int term = 1; term <= last; term++) {

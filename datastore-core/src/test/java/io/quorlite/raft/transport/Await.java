@@ -3,7 +3,7 @@ package io.quorlite.raft.transport;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/** Waits for a level, with a deadline far beyond what a working program needs. */
+/** Polls until a condition holds, with a deadline far beyond what working code needs. */
 public final class Await {
     private static final long DEADLINE_SECONDS = 60;
 

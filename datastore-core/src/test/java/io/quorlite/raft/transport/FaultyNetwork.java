@@ -9,12 +9,13 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The links between members of one process, each way of its own: what is lost, delayed or doubled on them. Thread-safe.
+ * Injects message loss, delay and duplication into the links between members of one process. Each direction is a
+ * separate link. Thread-safe.
  */
 public final class FaultyNetwork implements AutoCloseable {
     private record Link(long from, long to) {}
 
-    /** What becomes of a message. */
+    /** The fault applied to a message. */
     enum Fate {
         PASSES,
         IS_LATE,
@@ -36,22 +37,22 @@ public final class FaultyNetwork implements AutoCloseable {
         random = new Random(seed);
     }
 
-    /** A share of all messages is lost, late or doubled. */
+    /** Makes the given fraction of all messages lost, delayed or duplicated. */
     public synchronized void trouble(double share) {
         troubled = share;
     }
 
-    /** Nothing goes from the one to the other any more; the way back is another link. */
+    /** Drops all messages from {@code from} to {@code to}. The opposite direction is unaffected. */
     public synchronized void cut(long from, long to) {
         cut.add(new Link(from, to));
     }
 
-    /** The next request of {@code kind} is lost, whoever sends it. */
+    /** Drops the next request of {@code kind} from any sender. */
     public synchronized void loseNext(int kind) {
         lostKind = kind;
     }
 
-    /** Whether a request that was to be lost got lost. */
+    /** Returns whether the request selected by {@link #loseNext} has been dropped. */
     public synchronized boolean hasLost() {
         return lostKind == -1;
     }
@@ -87,7 +88,7 @@ public final class FaultyNetwork implements AutoCloseable {
         try {
             var unused = clock.schedule(task, nanos, TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException closed) {
-            // the run is over
+            // The simulation has ended.
         }
     }
 

@@ -7,8 +7,8 @@ import io.quorlite.raft.transport.FaultyNetwork.Fate;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * A member's transport on a {@link FaultyNetwork}. The engine's own messages may also come twice and out of order, as
- * over connections that break and are made again; what the transport promises to the rest, at most once, it keeps.
+ * A member's transport on a {@link FaultyNetwork}. SOFAJRaft's messages may also be duplicated and reordered, as after
+ * a reconnect. All other requests keep the transport's at-most-once guarantee.
  */
 public final class FaultyTransport extends PeerTransport {
     private static final ReplyListener NOBODY = new ReplyListener() {
@@ -30,7 +30,7 @@ public final class FaultyTransport extends PeerTransport {
 
     @Override
     public void call(long memberId, int kind, FrameBody body, long timeoutNanos, ReplyListener listener) {
-        FrameBody copy = FrameBody.of(bytes(body)); // the engine uses its buffers again
+        FrameBody copy = FrameBody.of(bytes(body)); // SOFAJRaft reuses its buffers
         ReplyListener once = new Once(memberId, timeoutNanos, listener);
         Fate fate = network.fateOfRequest(self, memberId, kind);
         if (fate == Fate.IS_LOST) {
@@ -63,7 +63,7 @@ public final class FaultyTransport extends PeerTransport {
                 PeerUnavailableException.Reason.TIMEOUT, MemberIds.text(memberId) + " did not answer");
     }
 
-    /** The way back is as faulty; whatever happens on it, one answer is heard. */
+    /** Applies the network's faults to the response, and notifies the listener exactly once. */
     private final class Once implements ReplyListener {
         private final long memberId;
         private final long timeoutNanos;

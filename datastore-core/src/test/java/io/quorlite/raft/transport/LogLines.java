@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.LoggerFactory;
 
-/** What the transport logs while this is open. */
+/** Captures the transport's log messages until it is closed. */
 final class LogLines extends AppenderBase<ILoggingEvent> implements AutoCloseable {
     private final List<String> lines = new CopyOnWriteArrayList<>();
     private final Logger logger = (Logger) LoggerFactory.getLogger("io.quorlite.raft.transport");
@@ -16,7 +16,7 @@ final class LogLines extends AppenderBase<ILoggingEvent> implements AutoCloseabl
     LogLines() {
         setContext(logger.getLoggerContext());
         start();
-        logger.setLevel(Level.INFO); // whatever the tests print
+        logger.setLevel(Level.INFO); // regardless of the tests' configured log level
         logger.addAppender(this);
     }
 

@@ -15,9 +15,9 @@ class PeerBuffersTest {
     private static final int CHUNKS = 3;
     private static final long SHARE = (long) CHUNKS * PeerBuffers.CHUNK_BYTES;
 
-    /** What is taken from it while all others have used up the process's memory must need none of that. */
+    /** Allocations within the share must need no further direct memory, because other users may have exhausted it. */
     @Test
-    void keepsItsShareAndServesFromIt() {
+    void servesAllocationsFromReservedShare() {
         try (PeerBuffers buffers = new PeerBuffers(SHARE)) {
             assertThat(buffers.usedBytes()).isEqualTo(SHARE);
 
@@ -33,13 +33,13 @@ class PeerBuffersTest {
             }
 
             buffers.close();
-            assertThat(buffers.usedBytes()).isLessThanOrEqualTo(PeerBuffers.CHUNK_BYTES); // Netty keeps the first
+            assertThat(buffers.usedBytes()).isLessThanOrEqualTo(PeerBuffers.CHUNK_BYTES); // Netty keeps the first chunk
         }
     }
 
-    /** Whoever opens and closes stores all day long must not run out of memory by it. */
+    /** An application that repeatedly opens and closes stores must not run out of direct memory. */
     @Test
-    void takesNoMoreWithEachTransportThatWasClosed() throws Exception {
+    void closedTransportsDoNotLeakDirectMemory() throws Exception {
         openAndClose();
         long before = PlatformDependent.usedDirectMemory();
 
@@ -58,7 +58,7 @@ class PeerBuffersTest {
     }
 
     @Test
-    void connectionsBetweenMembersUseIt() throws Exception {
+    void peerConnectionsUseReservedAllocator() throws Exception {
         try (TransportCluster cluster = new TransportCluster()) {
             PeerTransport two = cluster.start(2);
             PeerTransport one = cluster.start(1);

@@ -60,7 +60,7 @@ class PeerHandshakeTest {
         out.writeLong(to);
     }
 
-    /** Whether the peer closes the connection without sending another byte. */
+    /** Returns whether the peer closes the connection without sending another byte. */
     private static boolean isClosed(Socket socket) throws Exception {
         try {
             return socket.getInputStream().read() == -1;
@@ -76,7 +76,7 @@ class PeerHandshakeTest {
     }
 
     @Test
-    void refusesAnotherClusterOnceInBothLogs() throws Exception {
+    void rejectsOtherClusterAndLogsOnceOnBothSides() throws Exception {
         echoing(TWO);
         PeerTransport stranger = cluster.start(ONE, 0xC2, 0, builder -> builder.refusedDelayMillis(10));
 
@@ -84,7 +84,7 @@ class PeerHandshakeTest {
 
         Await.until(
                 "refused", () -> !log.containing("cannot use its connection").isEmpty());
-        Thread.sleep(300); // some thirty further attempts
+        Thread.sleep(300); // time for about thirty more attempts
         assertThat(stranger.isConnected(TWO)).isFalse();
         assertThat(log.containing(
                         "WARN m0000000000000011 cannot use its connection to m0000000000000022", "cluster c1"))
@@ -94,7 +94,7 @@ class PeerHandshakeTest {
     }
 
     @Test
-    void refusesACallMeantForAnotherMember() throws Exception {
+    void rejectsConnectionAddressedToAnotherMember() throws Exception {
         PeerTransport two = echoing(TWO);
         PeerTransport one = cluster.start(ONE);
         cluster.book.put(THREE, two.boundAddress());
@@ -110,7 +110,7 @@ class PeerHandshakeTest {
     }
 
     @Test
-    void theDialingSideChecksWhoAnswers() throws Exception {
+    void dialerVerifiesRespondingMemberId() throws Exception {
         PeerTransport one = cluster.start(ONE);
         try (ServerSocket impostor = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
             cluster.book.put(TWO, new PeerAddress("127.0.0.1", impostor.getLocalPort()));
@@ -130,7 +130,7 @@ class PeerHandshakeTest {
     }
 
     @Test
-    void tellsAnotherProtocolVersionWhyItIsRefused() throws Exception {
+    void rejectsOtherProtocolVersionWithReason() throws Exception {
         PeerTransport two = echoing(TWO);
         try (Socket socket = connectTo(two)) {
             hello(socket, 7, TransportCluster.CLUSTER, ONE, TWO);
@@ -148,7 +148,7 @@ class PeerHandshakeTest {
     }
 
     @Test
-    void garbageClosesItsConnectionWithOneLineAndNothingElse() throws Exception {
+    void garbageClosesOnlyItsConnectionAndLogsOneWarning() throws Exception {
         PeerTransport two = echoing(TWO);
         PeerTransport one = cluster.start(ONE);
         assertWorks(one, TWO);
@@ -171,7 +171,7 @@ class PeerHandshakeTest {
     }
 
     @Test
-    void garbageAfterAGoodHelloCostsThatConnectionOnly() throws Exception {
+    void garbageAfterValidHelloClosesOnlyThatConnection() throws Exception {
         PeerTransport two = echoing(TWO);
         PeerTransport one = cluster.start(ONE);
         assertWorks(one, TWO);
@@ -186,7 +186,7 @@ class PeerHandshakeTest {
     }
 
     @Test
-    void closesAConnectionThatSaysNothing() throws Exception {
+    void closesConnectionThatSendsNoHello() throws Exception {
         PeerTransport two = cluster.start(TWO, builder -> builder.handshakeTimeoutMillis(100));
         try (Socket socket = connectTo(two)) {
             assertThat(isClosed(socket)).isTrue();
@@ -195,7 +195,7 @@ class PeerHandshakeTest {
     }
 
     @Test
-    void aProbeThatOnlyConnectsLeavesNoLine() throws Exception {
+    void portProbeIsNotLogged() throws Exception {
         PeerTransport two = echoing(TWO);
         connectTo(two).close();
 
@@ -204,7 +204,7 @@ class PeerHandshakeTest {
     }
 
     @Test
-    void anUnreachableMemberIsReportedOnce() throws Exception {
+    void logsUnreachableMemberOnce() throws Exception {
         PeerTransport two = cluster.start(TWO);
         two.close();
         PeerTransport one = cluster.start(ONE, builder -> builder.reconnectDelayMillis(1, 5));
@@ -214,12 +214,12 @@ class PeerHandshakeTest {
         Await.until(
                 "told",
                 () -> !log.containing("cannot connect to m0000000000000022").isEmpty());
-        Thread.sleep(200); // some dozens of further attempts
+        Thread.sleep(200); // time for dozens more attempts
         assertThat(log.containing("cannot connect")).hasSize(1);
     }
 
     @Test
-    void boundsTheBytesThatWaitForAPeerThatDoesNotRead() throws Exception {
+    void limitsQueuedBytesForPeerThatDoesNotRead() throws Exception {
         PeerTransport one = cluster.start(ONE, builder -> builder.outboundBytesMax(1 << 20));
         try (ServerSocket lazy = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
             cluster.book.put(TWO, new PeerAddress("127.0.0.1", lazy.getLocalPort()));
@@ -247,7 +247,7 @@ class PeerHandshakeTest {
 
     @Test
     @Full
-    void aPeerThatReadsSlowlyKeepsItsConnection() throws Exception {
+    void slowReaderKeepsItsConnection() throws Exception {
         PeerTransport one = cluster.start(ONE, builder -> builder.silenceTimeoutMillis(800));
         try (ServerSocket slow = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
             slow.setReceiveBufferSize(64 << 10);
@@ -263,7 +263,7 @@ class PeerHandshakeTest {
                 in.readFully(new byte[Hello.BYTES]);
                 byte[] part = new byte[256 << 10];
                 for (int read = 0; read < frame; read += part.length) {
-                    in.readFully(part); // all in all more than twice the silence a peer is given
+                    in.readFully(part); // in total more than twice the silence timeout
                     Thread.sleep(40);
                 }
 

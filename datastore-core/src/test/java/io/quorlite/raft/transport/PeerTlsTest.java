@@ -26,7 +26,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Members with certificates of one authority, and some that have others. */
+/** Tests peer connections with valid certificates of the cluster's CA, and with various invalid ones. */
 @Timeout(180)
 @RealTime
 @Full
@@ -54,7 +54,7 @@ class PeerTlsTest {
         log.close();
     }
 
-    /** The certificate is the member's, and is not revoked. */
+    /** Returns a check that the certificate names the member and is not revoked. */
     private CertificateCheck check() {
         return (certificate, memberId) -> {
             if (revoked.contains(certificate.getSerialNumber())) {
@@ -82,7 +82,7 @@ class PeerTlsTest {
     }
 
     @Test
-    void membersOfOneAuthorityTalk() throws Exception {
+    void membersWithSameCaCommunicate() throws Exception {
         startTwo();
         PeerTransport one = cluster.start(ONE, tls(ours.identity(ours.issue(ONE))));
         TransportCluster.connect(one, TWO);
@@ -98,7 +98,7 @@ class PeerTlsTest {
     }
 
     @Test
-    void refusesACertificateOfAnotherAuthority() throws Exception {
+    void rejectsCertificateFromAnotherCa() throws Exception {
         assertNeverConnects(ours.identity(theirs.issue(ONE)), "unable to find valid certification path");
     }
 
@@ -126,7 +126,7 @@ class PeerTlsTest {
         assertNeverConnects(ours.identity(pair), "is revoked");
     }
 
-    /** The refusal is told once at the refusing end, however often the other one comes. */
+    /** Asserts that the connection is rejected, and that the rejecting side logs this only once despite retries. */
     private void assertNeverConnects(TlsIdentity identity, String reason) throws Exception {
         startTwo();
         PeerTransport stranger = cluster.start(ONE, tls(identity));
@@ -149,7 +149,7 @@ class PeerTlsTest {
     }
 
     @Test
-    void theDialingMemberLooksAtTheCertificateToo() throws Exception {
+    void dialerAlsoVerifiesCertificate() throws Exception {
         startTwo(ours.identity(ours.issue(0x33)));
         PeerTransport one = cluster.start(ONE, tls(ours.identity(ours.issue(ONE))));
 
@@ -163,7 +163,7 @@ class PeerTlsTest {
     }
 
     @Test
-    void aRevokedCertificateEndsALivingConnection() throws Exception {
+    void revocationClosesEstablishedConnection() throws Exception {
         PeerTransport two = startTwo();
         TestAuthority.Pair pair = ours.issue(ONE);
         TestAuthority.Holder holder = new TestAuthority.Holder(pair);
@@ -182,7 +182,7 @@ class PeerTlsTest {
     }
 
     @Test
-    void aSwappedCertificateLeavesConnectionsAloneAndIsUsedByTheNext() throws Exception {
+    void rotatedCertificateAppliesOnlyToNewConnections() throws Exception {
         PeerTransport two = startTwo();
         TestAuthority.Pair first = ours.issue(ONE);
         TestAuthority.Holder holder = new TestAuthority.Holder(first);
@@ -191,7 +191,7 @@ class PeerTlsTest {
         Await.until("connected", () -> one.isConnected(TWO) && two.isPresent(ONE));
 
         holder.hold(ours.issue(ONE));
-        Thread.sleep(300); // looked at a few times
+        Thread.sleep(300); // time for several certificate checks
         byte[] payload = {1, 2, 3};
         assertThat(one.call(TWO, ECHO, payload, Duration.ofSeconds(60)).get()).isEqualTo(payload);
         assertThat(log.containing("lost its connection")).isEmpty();
@@ -200,29 +200,29 @@ class PeerTlsTest {
         Await.until("disconnected", () -> !log.containing("lost its connection").isEmpty());
         Await.until("connected again", () -> one.isConnected(TWO) && two.isPresent(ONE));
         revoked.add(first.certificate().getSerialNumber());
-        Thread.sleep(300); // nobody shows that one any more
+        Thread.sleep(300); // no connection uses the revoked certificate any more
         assertThat(log.containing("is revoked")).isEmpty();
         assertThat(one.isConnected(TWO)).isTrue();
     }
 
     @Test
-    void plainTextClosesTheConnectionWithOneLine() throws Exception {
+    void plainTextClientIsDisconnectedWithOneWarning() throws Exception {
         PeerTransport two = startTwo();
         try (Socket socket =
                 new Socket(InetAddress.getLoopbackAddress(), two.boundAddress().port())) {
             socket.setSoTimeout(60_000);
             socket.getOutputStream().write("GET / HTTP/1.1\r\n\r\n".getBytes(UTF_8));
 
-            byte[] answer = socket.getInputStream().readAllBytes(); // at most an alert, then the end
+            byte[] answer = socket.getInputStream().readAllBytes(); // at most a TLS alert, then end of stream
             assertThat(answer.length).isLessThan(Hello.BYTES);
         }
         Await.until("logged", () -> !log.containing("closed a connection").isEmpty());
         assertThat(log.containing("WARN m0000000000000022 closed a connection")).hasSize(1);
     }
 
-    /** As a member on a busy machine that has no time for the answer; the port is as good as before. */
+    /** Simulates a member on a busy machine that times out during the TLS handshake. The port must keep working. */
     @Test
-    void whoGivesUpBeforeTheAnswerLeavesNoLine() throws Exception {
+    void abortedTlsHandshakeIsNotLogged() throws Exception {
         PeerTransport two = startTwo();
         TlsIdentity identity = ours.identity(ours.issue(ONE));
         SSLContext context = SSLContext.getInstance("TLSv1.3");
@@ -235,7 +235,8 @@ class PeerTlsTest {
                 new Socket(InetAddress.getLoopbackAddress(), two.boundAddress().port())) {
             socket.setSoTimeout(60_000);
             socket.getOutputStream().write(hello.array(), 0, hello.position());
-            assertThat(socket.getInputStream().read()).isEqualTo(22); // the answer begins; its keys are in use there
+            // a handshake record; the server has switched to its keys
+            assertThat(socket.getInputStream().read()).isEqualTo(22);
             socket.getOutputStream().write(new byte[] {21, 3, 3, 0, 2, 1, 0}); // close_notify
             socket.getInputStream().readAllBytes();
         }
@@ -247,7 +248,7 @@ class PeerTlsTest {
     }
 
     @Test
-    void aPlainTextMemberAndOneWithTlsDoNotMeet() throws Exception {
+    void plainTextMemberCannotConnectToTlsMember() throws Exception {
         startTwo();
         PeerTransport plain = cluster.start(ONE);
 

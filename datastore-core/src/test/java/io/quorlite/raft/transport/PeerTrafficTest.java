@@ -30,11 +30,12 @@ class PeerTrafficTest {
     }
 
     private PeerTransport start(long memberId) throws Exception {
-        return cluster.start(memberId, settings -> settings.silenceTimeoutMillis(400)); // it is told as often
+        // also sets how often traffic is reported
+        return cluster.start(memberId, settings -> settings.silenceTimeoutMillis(400));
     }
 
     @Test
-    void countsBytesOfRequestsAndAnswersAtBothEnds() throws Exception {
+    void countsRequestAndResponseBytesOnBothSides() throws Exception {
         PeerTransport two = start(TWO);
         two.handle(PeerKinds.ASK_LEADER, (from, payload, reply) -> reply.send(payload));
         PeerTransport one = start(ONE);
@@ -54,7 +55,7 @@ class PeerTrafficTest {
     }
 
     @Test
-    void measuresRoundTripsAlsoWhereOthersTalkAllTheTime() throws Exception {
+    void measuresRoundTripsUnderContinuousTraffic() throws Exception {
         start(TWO);
         PeerTransport one = start(ONE);
         TransportCluster.connect(one, TWO);
@@ -68,7 +69,7 @@ class PeerTrafficTest {
     }
 
     @Test
-    void countsFailuresWhileAMemberIsGone() throws Exception {
+    void countsFailuresWhileMemberIsDown() throws Exception {
         PeerTransport two = start(TWO);
         PeerTransport one = start(ONE);
         one.keepConnected(List.of(TWO));

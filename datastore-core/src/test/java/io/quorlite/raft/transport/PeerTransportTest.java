@@ -59,7 +59,7 @@ class PeerTransportTest {
     }
 
     @Test
-    void answersCallsWithTheCallersIdOnEventLoopAndExecutor() throws Exception {
+    void runsHandlersOnEventLoopOrExecutorWithCallerId() throws Exception {
         PeerTransport two = cluster.start(TWO);
         AtomicReference<String> thread = new AtomicReference<>();
         two.handle(
@@ -90,7 +90,7 @@ class PeerTransportTest {
         PeerTransport two = cluster.start(TWO);
         two.handle(MUTE, (from, payload, reply) -> {
             arrived.add(ByteBuffer.wrap(payload).getInt());
-            reply.send(payload); // nobody listens; it must not hurt
+            reply.send(payload); // responding to a one-way request must be harmless
         });
         PeerTransport one = cluster.start(ONE);
         TransportCluster.connect(one, TWO);
@@ -104,7 +104,7 @@ class PeerTransportTest {
     }
 
     @Test
-    void manyConcurrentCallsGetTheirOwnAnswers() throws Exception {
+    void concurrentCallsGetTheirOwnResponses() throws Exception {
         PeerTransport one = connectedPair();
         int threads = 4;
         int callsPerThread = 2_000;
@@ -158,7 +158,7 @@ class PeerTransportTest {
     }
 
     @Test
-    void aCallWithoutAnswerTimesOutWithUnknownOutcome() throws Exception {
+    void callWithoutResponseTimesOutWithUnknownOutcome() throws Exception {
         PeerTransport one = connectedPair();
 
         PeerUnavailableException failure = failureOf(one.call(TWO, MUTE, new byte[1], Duration.ofMillis(30)));
@@ -169,7 +169,7 @@ class PeerTransportTest {
     }
 
     @Test
-    void aCallThatMayWaitLongHoldsUpNoOther() throws Exception {
+    void longTimeoutDoesNotDelayShorterTimeouts() throws Exception {
         PeerTransport one = connectedPair();
 
         CompletableFuture<byte[]> patient = one.call(TWO, MUTE, new byte[1], LONG);
@@ -182,7 +182,7 @@ class PeerTransportTest {
     }
 
     @Test
-    void tellsUnhandledRefusedAndFailedRequestsApart() throws Exception {
+    void distinguishesUnhandledOverloadedAndFailedRequests() throws Exception {
         PeerTransport two = cluster.start(TWO);
         two.handle(50, (from, payload, reply) -> {}, task -> {
             throw new RejectedExecutionException("full");
@@ -227,7 +227,7 @@ class PeerTransportTest {
     }
 
     @Test
-    void anAnswerThatNoFrameCanCarryCostsOnlyItself() throws Exception {
+    void oversizedResponseFailsOnlyItsCall() throws Exception {
         PeerTransport two = cluster.start(TWO, builder -> builder.frameBytesMax(1 << 20));
         two.handle(ECHO, PeerTransportTest::echo);
         two.handle(MUTE, (from, payload, reply) -> reply.send(new byte[1 << 20]));
@@ -243,7 +243,7 @@ class PeerTransportTest {
     }
 
     @Test
-    void answersThatFindTooManyBeforeThemCostOnlyThemselves() throws Exception {
+    void responseExceedingOutboundQueueFailsOnlyItsCall() throws Exception {
         PeerTransport two = cluster.start(TWO, builder -> builder.outboundBytesMax(1 << 20));
         two.handle(ECHO, PeerTransportTest::echo);
         two.handle(MUTE, (from, payload, reply) -> reply.send(new byte[(1 << 20) + 1]));
@@ -257,7 +257,7 @@ class PeerTransportTest {
     }
 
     @Test
-    void aFrameLongerThanAllowedCostsItsSenderTheConnection() throws Exception {
+    void receiverClosesConnectionOnOversizedFrame() throws Exception {
         PeerTransport two = cluster.start(TWO, builder -> builder.frameBytesMax(1 << 10));
         two.handle(ECHO, PeerTransportTest::echo);
         PeerTransport one = cluster.start(ONE);
@@ -270,7 +270,7 @@ class PeerTransportTest {
     }
 
     @Test
-    void boundsTheCallsThatWaitForAnswers() throws Exception {
+    void limitsPendingCalls() throws Exception {
         PeerTransport two = cluster.start(TWO);
         two.handle(MUTE, (from, payload, reply) -> {});
         PeerTransport one = cluster.start(ONE, builder -> builder.pendingCallsMax(3));
@@ -313,7 +313,7 @@ class PeerTransportTest {
         two.close();
         cluster.start(TWO).handle(ECHO, PeerTransportTest::echo);
 
-        // Until it has noticed that its old connection is gone, a call may end with that.
+        // Calls may fail until the transport notices that its old connection is closed.
         Await.until("answered from the new address", () -> isAnswered(one));
     }
 
@@ -324,7 +324,7 @@ class PeerTransportTest {
     }
 
     @Test
-    void tellsListenersOfConnectionsInBothDirections() throws Exception {
+    void notifiesListenersOfInboundAndOutboundConnections() throws Exception {
         List<String> events = new CopyOnWriteArrayList<>();
         PeerTransport two = cluster.start(TWO);
         two.addListener(new PeerListener() {
@@ -356,7 +356,7 @@ class PeerTransportTest {
     }
 
     @Test
-    void replacesAConnectionThatFellSilent() throws Exception {
+    void replacesUnresponsiveConnection() throws Exception {
         PeerTransport two = cluster.start(TWO);
         two.handle(ECHO, PeerTransportTest::echo);
         try (SilentProxy proxy = new SilentProxy(two.boundAddress())) {
@@ -377,7 +377,7 @@ class PeerTransportTest {
     }
 
     @Test
-    void replacesASilentConnectionThatNobodyUses() throws Exception {
+    void replacesUnresponsiveIdleConnection() throws Exception {
         PeerTransport two = cluster.start(TWO);
         try (SilentProxy proxy = new SilentProxy(two.boundAddress());
                 LogLines log = new LogLines()) {
@@ -406,7 +406,7 @@ class PeerTransportTest {
             TransportCluster.connect(one, TWO);
 
             CompletableFuture<byte[]> call = one.call(TWO, MUTE, new byte[1], LONG);
-            Thread.sleep(2_000); // five times what a silent peer is given: pongs must keep the connection
+            Thread.sleep(2_000); // five times the silence timeout, so only pings keep the connection open
             held.get().send(new byte[] {3});
 
             assertThat(call.get()).containsExactly(3);
@@ -415,7 +415,7 @@ class PeerTransportTest {
     }
 
     @Test
-    void closingFailsWhatWaits() throws Exception {
+    void closeFailsPendingCalls() throws Exception {
         PeerTransport one = connectedPair();
         CompletableFuture<byte[]> waiting = one.call(TWO, MUTE, new byte[1], LONG);
 
@@ -427,7 +427,7 @@ class PeerTransportTest {
     }
 
     @Test
-    void saysWhichAddressCannotBeBound() throws Exception {
+    void bindFailureNamesAddress() throws Exception {
         PeerTransport one = cluster.start(ONE);
         PeerAddress taken = one.boundAddress();
 

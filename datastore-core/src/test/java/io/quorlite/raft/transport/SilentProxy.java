@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * Stands between two members. Told to fall silent, it swallows what comes on the connections that stand and closes none
- * of them, like a network that lost its way; connections made later pass again.
+ * A TCP proxy between two members that can simulate a network black hole: it discards all data on existing connections
+ * without closing them. New connections work normally.
  */
 final class SilentProxy implements AutoCloseable {
     private final ServerSocket server;
@@ -85,7 +85,7 @@ final class SilentProxy implements AutoCloseable {
                     try {
                         work.run();
                     } catch (IOException e) {
-                        return; // the other side, or the test, is done
+                        return; // the peer or the test has closed the socket
                     }
                 },
                 name);

@@ -9,7 +9,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 
-/** Transports of one cluster on loopback that share an address book; closes them all. */
+/** Creates loopback transports that share an address book, and closes them all at the end. */
 public final class TransportCluster implements AutoCloseable {
     public static final long CLUSTER = 0xC1;
 
@@ -39,12 +39,12 @@ public final class TransportCluster implements AutoCloseable {
         return transport;
     }
 
-    /** Connects {@code from} to a member and waits for it. */
+    /** Connects {@code from} to a member and waits until the connection is established. */
     public static void connect(PeerTransport from, long toMemberId) throws InterruptedException {
         Await.until("connected", () -> from.connect(toMemberId));
     }
 
-    /** How a call failed. */
+    /** Returns the failure of a call that must fail. */
     static PeerUnavailableException failureOf(CompletableFuture<byte[]> call) throws Exception {
         try {
             call.get(60, TimeUnit.SECONDS);
