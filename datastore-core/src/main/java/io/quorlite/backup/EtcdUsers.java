@@ -17,9 +17,8 @@ import java.util.List;
 
 /**
  * Converts users and roles to and from etcd's auth buckets. An import replays them as an administrator would enter
- * them: roles
- * first, then users, and finally enabling authentication. Both systems store passwords in the same format. Not
- * thread-safe.
+ * them: it adds roles, then users, and finally enables authentication. Both systems store passwords in the same format.
+ * Not thread-safe.
  *
  * <pre>
  * auth       authEnabled: 0 or 1 (1 byte)   authRevision (8 bytes)

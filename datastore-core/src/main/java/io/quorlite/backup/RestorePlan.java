@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * @param revision the revision at which the cluster would continue if it were restored now; it advances with the clock
  * @param currentRevision the cluster's newest revision; writes after the backup's revision would be lost
  * @param currentKeys the cluster's current number of keys
- * @param sameCluster whether the backup's metadata identifies it as a backup of this cluster
+ * @param sameCluster whether the backup is from this cluster; also true for an etcd snapshot, whose cluster is unknown
  * @param silent the names of the members that do not respond, because they are down or their version does not support
  *     an online restore
  * @param obstacles the reasons why members cannot load the backup; each message starts with the member's name

@@ -16,13 +16,12 @@ import java.util.function.Function;
  * <pre>
  * first file | content of each part | directory | footer
  * directory  for each part: name length:2 | name in UTF-8 | length:8 | CRC-32C of the content:4
- * footer     parts:4 | first file's length:8 | directory length:4 | CRC-32C of directory and footer up to here:4 |
- * "QLBUNDLE"
+ * footer     parts:4 | first file's length:8 | directory length:4
+ *            | CRC-32C of directory and footer up to here:4 | "QLBUNDLE"
  * </pre>
  *
  * <p>A file without parts has no directory and no footer. A reader must derive the first file's length from that file's
- * own
- * header, because clients control the last bytes of a database and could forge a footer.
+ * own header, because clients control the last bytes of a database and could forge a footer.
  *
  * @param firstBytes the length of the first file
  * @param parts the appended files in order; empty if there are none

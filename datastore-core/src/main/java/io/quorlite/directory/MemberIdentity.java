@@ -12,8 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The member and cluster that a data directory belongs to. Determined at the first start, stored, and never recomputed.
- * The file is
- * text, and ends with a CRC-32C of all preceding lines:
+ * The file is text, and ends with a CRC-32C of all preceding lines:
  *
  * <pre>
  * cluster-id 8f1c…                     16 hexadecimal digits
@@ -27,10 +26,9 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * @param initialMembers the members that founded the cluster, sorted by name; later changes are in the Raft log. Empty
- * for a
- *     member that joined a running cluster
+ *     for a member that joined a running cluster
  * @param address the advertised peer address, which overrides the one in {@code initialMembers}; null if there is no
- * override
+ *     override
  * @param survivorPending whether {@link Survivor} still has to convert the database and log
  */
 public record MemberIdentity(

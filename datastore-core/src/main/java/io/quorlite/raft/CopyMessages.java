@@ -17,8 +17,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * Responses are wrapped in an {@link Answer}. Release 0.1 neither sends nor reads the applied index and the members,
- * and does
- * not support HASHES.
+ * and does not support HASHES.
  */
 final class CopyMessages {
     static final int OPEN = PeerKinds.SNAPSHOT_FIRST;

@@ -194,7 +194,7 @@ class RaftReplicationGroupTest {
 
     /** Asserts only that failover takes less than an election timeout; it typically takes a hundredth of that. */
     @Test
-    void replacesDeadLeaderBeforeElectionTimeout() throws Exception {
+    void leaderWhoseProcessEndedIsNotWaitedFor() throws Exception {
         Duration electionTimeout = Duration.ofSeconds(6);
         try (Trio trio = new Trio(directory, b -> b.electionTimeout(electionTimeout)).startAll()) {
             int old = trio.leader();
