@@ -14,12 +14,12 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a URL says of how its client gets in.
+ * The connection and authentication options of a JDBC URL.
  *
- * @param user of etcd's; null for none, or the one that the certificate names
- * @param tls null for plain text
- * @param plain whether plain text is asked for, and not only what is left without a certificate
- * @param create whether a database that is not there is made
+ * @param user the etcd user name; null to connect without a user, or as the user named in the client certificate
+ * @param tls the TLS context; null for plaintext
+ * @param plain whether the URL explicitly requests plaintext with {@code tls=false}
+ * @param create whether to create the database if it does not exist
  */
 record ClientOptions(
         @Nullable String user,
@@ -31,7 +31,7 @@ record ClientOptions(
     private static final int CONNECT_SECONDS = 5;
     private static final int CONNECT_SECONDS_MAX = 600;
 
-    /** The driver's own are among them: it has read them. */
+    /** All valid option names, including those that the driver itself has already processed. */
     private static final Set<String> NAMES = Set.of(
             "cacert",
             "cert",
@@ -44,11 +44,15 @@ record ClientOptions(
             "transactionMode",
             "user");
 
-    /** @throws SessionException with what is wrong */
+    /**
+     * Parses and validates the options of a URL.
+     *
+     * @throws SessionException if an option is unknown or invalid
+     */
     static ClientOptions of(Map<String, String> options) throws SessionException {
         for (String name : new TreeSet<>(options.keySet())) {
             if (!NAMES.contains(name)) {
-                // Behind a password it may be the rest of that.
+                // The unknown name may be the tail of a password with an unescaped '&', so do not echo it.
                 throw wrong((options.containsKey("password")
                                 ? "one of the options is none, or the password has a & that is not written %26"
                                 : "there is no option \"" + name + "\"")
@@ -68,7 +72,12 @@ record ClientOptions(
                 1_000 * seconds(options));
     }
 
-    /** @throws SessionException if others could read a password on its way to that address, and nobody said that they may */
+    /**
+     * Checks that the password will not be sent unencrypted by accident.
+     *
+     * @throws SessionException if it would go in plaintext to a non-loopback address, and the URL does not say
+     *     {@code tls=false}
+     */
     void requireSafe(HostAndPort address) throws SessionException {
         if (!password.isEmpty() && tls == null && !plain && !address.isLoopback()) {
             throw wrong("the password would go to " + address
@@ -118,7 +127,7 @@ record ClientOptions(
         }
         String reading = "cacert";
         try {
-            // the JDK's: nothing native has to be unpacked for it
+            // The JDK's TLS provider needs no native library to be unpacked.
             SslContextBuilder context = GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK);
             if (authority != null) {
                 context.trustManager(authority);

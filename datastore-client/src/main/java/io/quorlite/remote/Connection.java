@@ -14,18 +14,25 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection to a client port, for one session. It is made with its first call.
+ * A gRPC connection to a member's client port, used by one session. It connects on the first call.
  *
- * @param loop of its own, where it has one
+ * @param loop the connection's own event loop; null if it uses gRPC's shared one
  */
 record Connection(ManagedChannel channel, @Nullable EventLoopGroup loop) implements AutoCloseable {
-    /** A member that went without a word is missed after a statement has been under way for so long, and some. */
+    /**
+     * The keepalive interval. A member that vanishes during a statement is detected after this time plus the ping
+     * timeout.
+     */
     private static final long PING_SECONDS = 20;
 
     private static final long PING_ANSWER_SECONDS = 10;
     private static final int ANSWER_BYTES_MAX = 4 << 20;
 
-    /** @param tls null for plain text */
+    /**
+     * Creates a TCP connection.
+     *
+     * @param tls the TLS context; null for plaintext
+     */
     static Connection open(HostAndPort address, @Nullable SslContext tls, int timeoutMillis) {
         NettyChannelBuilder builder = NettyChannelBuilder.forAddress(address.host(), address.port())
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, timeoutMillis)
@@ -35,7 +42,7 @@ record Connection(ManagedChannel channel, @Nullable EventLoopGroup loop) impleme
     }
 
     static Connection open(UnixDomainSocketAddress address) {
-        @SuppressWarnings("deprecation") // its successor changed twice across Netty's 4.x line
+        @SuppressWarnings("deprecation") // its replacement changed twice within Netty 4.x
         EventLoopGroup loop = new EpollEventLoopGroup(1, new DefaultThreadFactory("sql-client", true));
         return new Connection(
                 finished(NettyChannelBuilder.forAddress(

@@ -9,16 +9,16 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 
 /**
- * A message of a stream, or a part of one; for both ends.
+ * A message on a session's gRPC stream, or one part of a split message. Used by both client and server.
  *
- * @param number the client's, from 0; the reply to it has the same
- * @param more whether its next part follows
+ * @param number the request number that the client assigns; the response has the same number
+ * @param more whether another part of the same message follows
  */
-@SuppressWarnings("ArrayRecordComponent") // handed over; compared nowhere
+@SuppressWarnings("ArrayRecordComponent") // frames are never compared
 public record Frame(int number, boolean more, byte[] message) {
     private static final int MORE = 1 << 31;
 
-    /** What a transaction has room for, and some more for what is around it. */
+    /** The maximum message size: the 8 MiB limit of a transaction, plus headroom for encoding. */
     public static final int MESSAGE_BYTES_MAX = 9 << 20;
 
     public static final String SERVICE = "quorlite.sql.v1.Sessions";

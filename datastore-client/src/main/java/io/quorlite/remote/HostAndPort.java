@@ -5,12 +5,16 @@ import io.quorlite.jdbc.session.SessionException;
 import java.net.URI;
 import java.net.URISyntaxException;
 
-/** Where a member's clients come to. */
+/** The address of a member's client port. */
 record HostAndPort(String host, int port) {
-    /** As etcd's clients have it. */
+    /** The default port, the same as for etcd clients. */
     private static final int PORT = 2379;
 
-    /** @throws SessionException with what is wrong */
+    /**
+     * Parses {@code HOST} or {@code HOST:PORT}.
+     *
+     * @throws SessionException if the address is malformed
+     */
     static HostAndPort parse(String text) throws SessionException {
         try {
             URI uri = new URI("sql://" + text);
@@ -18,14 +22,14 @@ record HostAndPort(String host, int port) {
                 return new HostAndPort(uri.getHost(), uri.getPort() < 0 ? PORT : uri.getPort());
             }
         } catch (URISyntaxException e) {
-            // told below
+            // reported below
         }
         throw new SessionException(
                 Condition.UNREACHABLE,
                 "\"" + text + "\" is no address; write HOST:PORT, and [::1]:PORT for one of IPv6");
     }
 
-    /** Whether what is sent there stays on this host, as its words tell: names are not looked up. */
+    /** Returns whether the host is {@code localhost} or a loopback address literal. Does no DNS lookup. */
     boolean isLoopback() {
         return host.equalsIgnoreCase("localhost") || host.equals("[::1]") || host.matches("127(\\.\\d{1,3}){3}");
     }

@@ -11,15 +11,17 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A name and a password, for which etcd's {@code Authenticate} gives a token. Its two messages are written and read by hand: generated ones
- * would bring protobuf into other people's applications, where its versions do not get along.
+ * A user name and password, which etcd's {@code Authenticate} RPC exchanges for a token. The request and response are
+ * encoded by hand: generated classes would add protobuf to users' applications, where it causes version conflicts.
  */
 record Login(String name, String password) {
     private static final int NAME = 1;
     private static final int PASSWORD = 2;
     private static final int TOKEN = 2;
 
-    /** What stands behind a field's number, in the last three bits of its tag. */
+    /**
+     * A protobuf wire type, like the next three constants. The wire type is in the lowest three bits of a field's tag.
+     */
     private static final int VARINT = 0;
 
     private static final int EIGHT_BYTES = 1;
@@ -103,7 +105,7 @@ record Login(String name, String password) {
             return bytes;
         }
 
-        /** Its lowest 32 bits: tags and lengths have no more. */
+        /** Reads a varint and returns its lowest 32 bits, which is enough for tags and lengths. */
         private static int varint(ByteBuffer message) {
             int value = 0;
             for (int shift = 0; ; shift += 7) {

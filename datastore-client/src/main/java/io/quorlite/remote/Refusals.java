@@ -9,9 +9,9 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/** Why a member does not let a client in, in the words and states of JDBC's programs. Pure. */
+/** Maps the gRPC status of a failed connection attempt to an exception with a message and an SQLSTATE. Stateless. */
 final class Refusals {
-    /** Who somebody is was not accepted. */
+    /** The SQLSTATE for failed authentication. */
     private static final String NOT_AUTHENTICATED = "28000";
 
     private Refusals() {}
@@ -33,7 +33,7 @@ final class Refusals {
         };
     }
 
-    /** Of who gave a name and a password. */
+    /** Maps the status of a failed login with user name and password. */
     static SessionException ofLogin(String address, String user, Status status) {
         return switch (status.getCode()) {
             case UNKNOWN, INVALID_ARGUMENT ->
@@ -60,11 +60,11 @@ final class Refusals {
         return Stream.iterate(status.getCause(), Objects::nonNull, Throwable::getCause);
     }
 
-    /** The innermost reason. */
+    /** Returns the first line of the root cause's message, falling back to the status description or code. */
     static String words(Status status) {
         @Nullable Throwable cause = causes(status).reduce((outer, inner) -> inner).orElse(null);
         String words = cause != null && cause.getMessage() != null
-                ? cause.getMessage().replaceFirst("^finishConnect.*: ", "") // a call of the system, with its number
+                ? cause.getMessage().replaceFirst("^finishConnect.*: ", "") // strips the system call and errno
                 : status.getDescription();
         return words == null
                 ? status.getCode().name().toLowerCase(Locale.ROOT)

@@ -21,22 +21,29 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A database of a cluster elsewhere. Each session has a connection of its own, to the first member that lets it in. Thread-safe. */
+/**
+ * A database of a remote cluster. Each session has its own connection, to the first member that accepts it.
+ * Thread-safe.
+ */
 public final class RemoteDatabase implements SessionSource {
     private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
 
-    /** A member that has no leader, and so has lost the others, is left for one that has. */
+    /** The require-leader header: a member without a leader rejects the stream, so the client tries the next member. */
     private static final Metadata.Key<String> HAS_LEADER =
             Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
 
-    /** @param address as people know it */
+    /**
+     * A member to connect to.
+     *
+     * @param address the address as shown in error messages
+     */
     private record Member(String address, Supplier<Connection> connection) {}
 
     private final String url;
     private final String database;
     private final List<Member> members;
     private final ClientOptions options;
-    private volatile int first; // that let somebody in before
+    private volatile int first; // index of the member that last accepted a session
 
     private RemoteDatabase(String url, String database, List<Member> members, ClientOptions options) {
         this.url = url;
@@ -45,7 +52,11 @@ public final class RemoteDatabase implements SessionSource {
         this.options = options;
     }
 
-    /** @throws SessionException if an address is none */
+    /**
+     * Creates a database that is reached through any of the given addresses. Does not connect.
+     *
+     * @throws SessionException if an address is malformed, or would expose the password
+     */
     static RemoteDatabase of(String url, String database, List<String> addresses, ClientOptions options)
             throws SessionException {
         List<Member> members = new ArrayList<>();
@@ -59,9 +70,10 @@ public final class RemoteDatabase implements SessionSource {
     }
 
     /**
-     * One of the node of this host, whose Unix socket lets in who may open it.
+     * Returns a database that is reached through the Unix socket of a node on this host. The socket's file permissions
+     * control access.
      *
-     * @param create whether a database that is not there is made
+     * @param create whether to create the database if it does not exist
      */
     public static RemoteDatabase ofThisHost(UnixDomainSocketAddress socket, String database, boolean create)
             throws SessionException {
@@ -89,7 +101,7 @@ public final class RemoteDatabase implements SessionSource {
         return url;
     }
 
-    /** Tries one member after the other, beginning with the last that was there. */
+    /** Opens a session. Tries the members in order, starting with the one that last accepted a session. */
     @Override
     public Session open() throws SessionException {
         List<String> reasons = new ArrayList<>();
@@ -102,7 +114,7 @@ public final class RemoteDatabase implements SessionSource {
                 return session;
             } catch (SessionException e) {
                 if (!e.is(Condition.UNREACHABLE)) {
-                    throw e; // the others would say the same
+                    throw e; // the other members would return the same error
                 }
                 reasons.add(e.getMessage());
             }
@@ -132,7 +144,7 @@ public final class RemoteDatabase implements SessionSource {
         RemoteSession session = new RemoteSession(carrier, database, options.create());
         boolean there = false;
         try {
-            session.describe(""); // has the database made, or missed
+            session.describe(""); // creates the database, or fails if it is missing
             there = true;
             return session;
         } catch (SessionException e) {
@@ -147,7 +159,9 @@ public final class RemoteDatabase implements SessionSource {
         }
     }
 
-    /** Null where nobody has to say who they are. */
+    /**
+     * Logs in and returns the token. Returns null if no user is configured or the cluster has authentication disabled.
+     */
     private @Nullable String token(Member member, Connection connection) throws SessionException {
         if (options.user() == null) {
             return null;
@@ -159,7 +173,7 @@ public final class RemoteDatabase implements SessionSource {
                     CallOptions.DEFAULT.withDeadlineAfter(options.connectMillis(), TimeUnit.MILLISECONDS),
                     new Login(options.user(), options.password()));
         } catch (StatusRuntimeException e) {
-            if (e.getStatus().getCode() == Status.Code.FAILED_PRECONDITION) { // users are not asked for
+            if (e.getStatus().getCode() == Status.Code.FAILED_PRECONDITION) { // authentication is disabled
                 return null;
             }
             throw Refusals.ofLogin(member.address(), options.user(), e.getStatus());

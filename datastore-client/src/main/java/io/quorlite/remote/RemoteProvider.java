@@ -6,7 +6,7 @@ import io.quorlite.jdbc.session.SessionProvider;
 import io.quorlite.jdbc.session.SessionSource;
 import org.jspecify.annotations.Nullable;
 
-/** Opens {@code jdbc:quorlite://HOST:PORT,HOST:PORT/DATABASE}, for the driver. */
+/** The driver's provider for URLs of the form {@code jdbc:quorlite://HOST:PORT,HOST:PORT/DATABASE}. */
 public final class RemoteProvider implements SessionProvider {
     @Override
     public @Nullable SessionSource find(DatabaseUrl url) throws SessionException {

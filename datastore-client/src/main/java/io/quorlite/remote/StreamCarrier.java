@@ -14,30 +14,40 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** One session's stream, on a connection of its own. Thread-safe. */
+/** The transport of one session: a gRPC stream on its own connection. Thread-safe. */
 final class StreamCarrier extends ClientCall.Listener<Frame> implements Carrier {
-    /** A statement that takes its time is asked for so often: also to keep the connection from looking idle. */
+    /**
+     * The interval at which the client polls for the result of a slow statement. Polling also keeps the connection from
+     * appearing idle.
+     */
     private static final int WAIT_MILLIS = 20_000;
 
-    /** What a client port takes in any case. */
+    /** The size of the parts of a split message, which every server accepts. */
     private static final int PART_BYTES = 1 << 20;
 
     private final String address;
     private final Connection connection;
     private final ClientCall<Frame, Frame> call;
     private final CompletableFuture<Void> begun = new CompletableFuture<>();
-    private final Map<Integer, CompletableFuture<byte[]>> waiting = new HashMap<>(); // guards what follows, too
+    private final Map<Integer, CompletableFuture<byte[]>> waiting = new HashMap<>(); // also guards the fields below
     private int last;
     private @Nullable String over;
 
-    /** @param connection is closed with the stream */
+    /**
+     * Creates the transport without starting its stream.
+     *
+     * @param connection closed when the stream closes
+     */
     StreamCarrier(String address, Connection connection) {
         this.address = address;
         this.connection = connection;
         this.call = connection.channel().newCall(Frame.CONVERSE, CallOptions.DEFAULT);
     }
 
-    /** Completes when somebody is there and lets the client in; fails with a {@link StatusException}. */
+    /**
+     * Starts the stream. The future completes when the server accepts the client, or fails with a
+     * {@link StatusException}.
+     */
     CompletableFuture<Void> begin(Metadata headers) {
         call.start(this, headers);
         call.request(1);
@@ -116,12 +126,12 @@ final class StreamCarrier extends ClientCall.Listener<Frame> implements Carrier 
         }
     }
 
-    /** Gives up who did not let the client in. */
+    /** Cancels a stream that the server has not accepted. */
     void cancel() {
         call.cancel("nobody answers", null);
     }
 
-    /** The connection is closed when the stream is over. */
+    /** Half-closes the stream. The connection is closed after the server has closed its side. */
     @Override
     public void close() {
         synchronized (waiting) {

@@ -1,10 +1,11 @@
 /**
- * SQL databases of a cluster elsewhere: {@link io.quorlite.remote.RemoteProvider} opens {@code jdbc:quorlite://} URLs. It is loaded into
- * other people's applications, and so needs nothing of the store.
+ * The client for SQL databases of a remote cluster: {@link io.quorlite.remote.RemoteProvider} opens
+ * {@code jdbc:quorlite://} URLs. It runs inside users' applications, so it does not depend on the datastore.
  *
- * <p>Sessions of {@link io.quorlite.jdbc.remote} go over streams of gRPC, to the port that all clients come to. A stream carries one session,
- * and ends with it. Each of its messages, a {@link io.quorlite.remote.Frame}, is a number of four bytes and what it carries; the reply has the
- * same number. The number's first bit says that another part follows: a port takes only so much at once.
+ * <p>The sessions of {@link io.quorlite.jdbc.remote} run over gRPC streams to a member's client port. A stream carries
+ * one session and closes with it. Each message is a {@link io.quorlite.remote.Frame}: a four-byte request number
+ * followed by the payload. The response has the same number. The server limits the message size, so a large request is
+ * split, and the number's highest bit signals that another part follows.
  */
 @NullMarked
 package io.quorlite.remote;

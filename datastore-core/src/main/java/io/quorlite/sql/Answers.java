@@ -5,11 +5,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Takes a statement's rows as they are read. */
+/** A consumer of a statement's result rows, called as they are read. */
 interface Answers {
     int VALUE_BYTES = 32;
 
-    /** Nobody wants them. */
+    /** Discards all rows. */
     Answers UNREAD = new Answers() {
         @Override
         public void columns(List<Column> columns) {}
@@ -18,19 +18,19 @@ interface Answers {
         public void row(@Nullable Object[] values) {}
     };
 
-    /** Comes before the first row, and only where the statement gives rows. */
+    /** Receives the result columns before the first row. Not called for a statement without a result set. */
     void columns(List<Column> columns);
 
     void row(@Nullable Object[] values);
 
     /**
-     * Is called before {@code bytes} of heap are allocated for the next row.
+     * Accounts for {@code bytes} of heap before they are allocated for the next row.
      *
-     * @throws SessionMemory.LimitException to end the statement
+     * @throws SessionMemory.LimitException to abort the statement
      */
     default void charge(long bytes) {}
 
-    /** About what a row takes in memory. */
+    /** Estimates the heap size of a row, in bytes. */
     static long bytes(@Nullable Object[] values) {
         long bytes = 0;
         for (Object value : values) {
@@ -44,7 +44,7 @@ interface Answers {
         return bytes;
     }
 
-    /** Keeps them in memory, up to a bound. */
+    /** A consumer that buffers rows in memory, up to {@link #BYTES_MAX}. */
     final class Kept implements Answers {
         static final long BYTES_MAX = 64L << 20;
 
@@ -94,7 +94,7 @@ interface Answers {
             return bytes > BYTES_MAX;
         }
 
-        /** Null where the statement gives none. */
+        /** Returns the buffered rows, or null if the statement has no result set. */
         @Nullable SqlRows rows() {
             return columns == null ? null : new SqlRows(columns, rows, null);
         }

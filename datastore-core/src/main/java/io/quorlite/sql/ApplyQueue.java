@@ -7,11 +7,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Does in the log's order what the log has for one database, on a thread that it has as long as there is something to do: a slow
- * statement there keeps neither keys nor other databases waiting. Thread-safe; {@link #add} is the log's.
+ * A queue that applies one database's log entries in log order. It borrows a thread while it has work, so a slow
+ * statement delays neither the key-value store nor other databases. Thread-safe; the Raft apply thread calls
+ * {@link #add}.
  */
 final class ApplyQueue implements AutoCloseable {
-    /** So much may wait; then the log waits, too. */
+    /** The maximum size of the queued tasks. Beyond it, {@link #add} blocks the Raft apply thread. */
     private static final long WAITING_BYTES_MAX = 64L << 20;
 
     private record Task(long index, long bytes, Runnable run) {}
@@ -21,17 +22,19 @@ final class ApplyQueue implements AutoCloseable {
     private final Consumer<Throwable> fatal;
 
     private final Object lock = new Object();
-    private final ArrayDeque<Task> tasks = new ArrayDeque<>(); // the first one is under way
+    private final ArrayDeque<Task> tasks = new ArrayDeque<>(); // the head is the running task
     private long waitingBytes;
     private boolean running;
     private boolean leaving;
-    private @Nullable Thread thread; // that runs
+    private @Nullable Thread thread; // the thread that runs the tasks
     private volatile boolean closed; // written under the lock
-    private long closedAt; // the index that the log had come to
+    private long closedAt; // the dispatched log index when the queue stopped
 
     /**
-     * @param passed up to where nothing is to be done but what was added
-     * @param fatal hears of what a task threw; none runs after it
+     * Creates an empty queue.
+     *
+     * @param passed the log index up to which all tasks for this database have been added
+     * @param fatal called with the exception if a task throws; no further task runs
      */
     ApplyQueue(Executor threads, PassedIndex passed, Consumer<Throwable> fatal) {
         this.threads = threads;
@@ -40,10 +43,10 @@ final class ApplyQueue implements AutoCloseable {
     }
 
     /**
-     * Has something done when all before it is. Waits where too much does.
+     * Appends a task. Blocks while the queue is full.
      *
-     * @param index of the entry that it is from
-     * @param bytes about the memory that it takes until then
+     * @param index the index of the log entry that the task belongs to
+     * @param bytes the approximate heap size of the task while it is queued
      */
     void add(long index, long bytes, Runnable task) {
         boolean interrupted = false;
@@ -56,10 +59,10 @@ final class ApplyQueue implements AutoCloseable {
                 try {
                     lock.wait();
                 } catch (InterruptedException e) {
-                    interrupted = true; // the log has come to it, and cannot leave it out
+                    interrupted = true; // a committed entry must not be skipped
                 }
             }
-            if (!closed) { // else it comes again from the log, or never has to
+            if (!closed) { // if closed, the entry is replayed later or is no longer needed
                 tasks.add(new Task(index, bytes, task));
                 waitingBytes += bytes;
                 if (!running) {
@@ -73,15 +76,15 @@ final class ApplyQueue implements AutoCloseable {
         }
     }
 
-    /** The same for something that is about no entry: it comes behind all that the log had so far. */
+    /** Appends a task that belongs to no log entry. It runs after all entries dispatched so far. */
     void addBehind(Runnable task) {
         add(passed.get() + 1, 0, task);
     }
 
     /**
-     * Waits until everything up to {@code index} is done, which the log has come to or is about to.
+     * Waits until all entries up to {@code index} are applied. The index must be dispatched already, or soon.
      *
-     * @throws SqlFailure if it never will be, or that takes too long
+     * @throws SqlFailure if the queue is closed, the timeout expires or the thread is interrupted
      */
     void await(long index, long nanosMax) throws SqlFailure {
         long endNanos = System.nanoTime() + nanosMax;
@@ -106,7 +109,10 @@ final class ApplyQueue implements AutoCloseable {
         }
     }
 
-    /** The same until {@code endNanos}. Returns false where that has come, and it may still be done. */
+    /**
+     * Waits until all entries up to {@code index} are applied, or until the deadline {@code endNanos}. Returns false
+     * only on a timeout, when waiting longer could still succeed.
+     */
     boolean awaitDone(long index, long endNanos) {
         try {
             await(index, endNanos - System.nanoTime());
@@ -116,7 +122,7 @@ final class ApplyQueue implements AutoCloseable {
         }
     }
 
-    /** Up to which index of the log nothing is left to do. */
+    /** Returns the log index up to which all entries are applied. */
     long done() {
         synchronized (lock) {
             Task first = tasks.peek();
@@ -138,7 +144,7 @@ final class ApplyQueue implements AutoCloseable {
             for (Task task = next(); task != null; task = next()) {
                 task.run.run();
                 synchronized (lock) {
-                    if (!closed) { // else it may have been that task that could not be done
+                    if (!closed) { // if closed, this task may have failed, so it does not count as done
                         tasks.remove();
                         waitingBytes -= task.bytes;
                         lock.notifyAll();
@@ -170,7 +176,10 @@ final class ApplyQueue implements AutoCloseable {
         }
     }
 
-    /** The member is closing: the log does not wait any more. Where too much does, the rest comes again after the next start. */
+    /**
+     * Stops blocking {@link #add} because the member is shutting down. If the queue overflows, it stops, and the
+     * remaining entries are replayed after the restart.
+     */
     void leave() {
         synchronized (lock) {
             leaving = true;
@@ -178,7 +187,7 @@ final class ApplyQueue implements AutoCloseable {
         }
     }
 
-    /** Nothing is done any more behind the task that is under way. */
+    /** Stops the queue without waiting. No task starts after the running one. */
     void stop() {
         synchronized (lock) {
             if (!closed) {
@@ -190,7 +199,10 @@ final class ApplyQueue implements AutoCloseable {
         passed.wake();
     }
 
-    /** Returns when the task that is under way is done; the others never will be, and come again from the log. */
+    /**
+     * Stops the queue and waits for the running task. The queued tasks are dropped; their entries are replayed from the
+     * log.
+     */
     @Override
     public void close() {
         stop();

@@ -10,22 +10,25 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Counts the changes of a database, so that a reader can tell whether it is still as it saw it. One thread at a time changes the
- * database; any may look.
+ * Version counters for a database's data and schema, with which a reader checks that its view is still current. One
+ * thread at a time may change the database; any thread may read the counters.
  */
 final class Changes {
-    /** The number of a state that may be another one by now. */
+    /** The version returned while a change is in progress. It must not be treated as equal to any version. */
     static final long UNKNOWN = -1;
 
-    /** They leave tables and columns as they are. */
+    /** The first keywords of statements that do not change the schema. */
     private static final Set<String> OF_ROWS =
             Set.of("INSERT", "REPLACE", "UPDATE", "DELETE", "WITH", "SAVEPOINT", "RELEASE", "ROLLBACK");
 
-    // Odd while one is under way: its commit comes between the two counts.
+    // Like a seqlock: incremented before and after each commit, so odd while a change is in progress.
     private final AtomicLong states = new AtomicLong();
     private final AtomicLong schemas = new AtomicLong();
 
-    /** Whether tables or columns may be others after a round, as far as its words tell: false is certain. */
+    /**
+     * Returns whether a commit group may change the schema, judging by each statement's first keyword. There are no
+     * false negatives.
+     */
     static boolean mayBeOfSchema(SqlRound round) {
         String before = "";
         for (SqlTransaction transaction : round.transactions()) {
@@ -45,7 +48,7 @@ final class Changes {
         return !first.isEmpty() && OF_ROWS.contains(first.get(0).toUpperCase(Locale.ROOT));
     }
 
-    /** The database is about to change. {@link #ended} follows, whatever becomes of it. */
+    /** Marks the start of a change. The caller must call {@link #ended} afterwards, even if the change fails. */
     void begun(boolean ofSchema) {
         count(ofSchema);
     }
@@ -61,12 +64,12 @@ final class Changes {
         states.incrementAndGet();
     }
 
-    /** The number of the state that whoever reads now sees. */
+    /** Returns the version of the data that a read starting now would see, or {@link #UNKNOWN}. */
     long state() {
         return settled(states.get());
     }
 
-    /** The same of the tables and their columns alone. */
+    /** Returns the current schema version, or {@link #UNKNOWN} during a possible schema change. */
     long schema() {
         return settled(schemas.get());
     }

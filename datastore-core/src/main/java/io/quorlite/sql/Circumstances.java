@@ -3,8 +3,8 @@ package io.quorlite.sql;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a running statement meets in place of the machine's clock and chance. {@link SqlFunctions} answer from it. Belongs to
- * one connection; not thread-safe.
+ * The time and the random numbers that a running statement sees in place of the system's, so that it is deterministic.
+ * {@link SqlFunctions} reads them from here. Belongs to one connection; not thread-safe.
  */
 final class Circumstances {
     private long timeMillis;
@@ -13,15 +13,16 @@ final class Circumstances {
     private int timeless;
     private @Nullable StatementLimits limits;
 
-    /** A statement runs that only this member knows. */
+    /** Sets the context for a query that runs only on this member. */
     void ofQuery(long timeMillis, SeededNumbers numbers) {
         set(timeMillis, numbers, false, 0);
     }
 
     /**
-     * A statement runs that every member runs.
+     * Sets the context for a statement that every member runs.
      *
-     * @param timeless the functions that must not ask for the time in it, as {@link TimeFunction#bit}s
+     * @param timeless the functions that must not read the current time in this statement, as a mask of
+     *     {@link TimeFunction#bit}s
      */
     void ofReplicated(long timeMillis, SeededNumbers numbers, int timeless) {
         set(timeMillis, numbers, true, timeless);
@@ -38,7 +39,7 @@ final class Circumstances {
         limits = connectionLimits;
     }
 
-    /** See {@link StatementLimits#charge}. */
+    /** Charges heap memory to the running statement; see {@link StatementLimits#charge}. */
     void charge(long bytes) throws SqlFailure {
         if (limits != null) {
             limits.charge(bytes);
@@ -59,7 +60,7 @@ final class Circumstances {
         return numbers;
     }
 
-    /** Whether members would differ where the answer depends on this one. */
+    /** Returns whether every member runs the current statement, so that its results must not depend on this machine. */
     boolean isReplicated() {
         return replicated;
     }

@@ -1,11 +1,17 @@
 package io.quorlite.sql;
 
-/** How a session's client went on so far: its next transactions are treated accordingly. One thread at a time uses it. */
+/**
+ * The recent behaviour of a session's client, which determines how soon its next transactions are preempted. Used by
+ * one thread at a time.
+ */
 final class ClientPace {
-    /** So many transactions after one that met a conflict may keep others waiting: they are likely to want the same rows. */
+    /**
+     * The number of transactions after a conflict that may hold the write lock longer, since they probably touch the
+     * same rows.
+     */
     static final int CAREFUL_MAX = 16;
 
-    /** It thought for so long before its last call within a transaction. */
+    /** How long the client was idle before its latest call within a transaction. */
     long pauseNanos;
 
     private int careful;
@@ -14,7 +20,10 @@ final class ClientPace {
         careful = CAREFUL_MAX;
     }
 
-    /** Another transaction begins. Returns whether it may keep others waiting. */
+    /**
+     * Records the start of a transaction. Returns whether it may hold the write lock longer because of a recent
+     * conflict.
+     */
     boolean nextIsCareful() {
         boolean is = careful > 0;
         careful -= is ? 1 : 0;

@@ -24,14 +24,17 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A database of this member for the JDBC driver. Whoever is here has it alone: a client's call, the end of what its client has
- * forgotten, or {@link #close}, which ends the call.
+ * The JDBC driver's session with a database on this member. A lock admits one operation at a time: a client's call, the
+ * idle timeout's cleanup, or {@link #close}, which cancels a running call.
  */
 final class ClientSession implements Session {
     private static final Set<String> CONTROL = Set.of("BEGIN", "COMMIT", "END", "ROLLBACK");
     private static final String WHOLE = "quorlite_whole";
 
-    /** Whether a leader is there says nothing about the session: it goes on with the next one. */
+    /**
+     * The settings for the validity check. It uses a stale read, because a session stays valid while there is no
+     * leader.
+     */
     private static final Transaction ANY_STATE = new Transaction(false, true, ReadLevel.STALE);
 
     private static final int CANCEL_AGAIN_MILLIS = 10;
@@ -42,13 +45,13 @@ final class ClientSession implements Session {
     private final OpenSessions all;
     private final OpenCursors cursors;
     private final SessionMemory.Account account;
-    private final ReentrantLock calls = new ReentrantLock(); // guards what is not volatile
+    private final ReentrantLock calls = new ReentrantLock(); // guards the non-volatile fields
     private ReadLevel level = ReadLevel.LINEARIZABLE;
-    private @Nullable SqlFailure forgotten; // why the transaction is over, which its client does not know yet
+    private @Nullable SqlFailure forgotten; // why the transaction was aborted; reported on the next call
     private long idleSinceNanos = System.nanoTime();
     private volatile boolean inTransaction;
-    private volatile boolean ended; // by the database
-    private volatile boolean closed; // by the client
+    private volatile boolean ended; // closed by the database
+    private volatile boolean closed; // closed by the client
 
     private ClientSession(
             Function<ReadBarrier, SqlSession> sessions,
@@ -65,10 +68,12 @@ final class ClientSession implements Session {
     }
 
     /**
-     * @param sessions of the database, each with its barrier
-     * @param barrier keeps a linearizable read waiting until this member can answer it
-     * @param timer ends what takes too long
-     * @param all where it is until it is closed
+     * Opens a session and registers it.
+     *
+     * @param sessions creates the underlying session, given its read barrier
+     * @param barrier blocks a linearizable read until this member has caught up
+     * @param timer schedules statement timeouts and idle checks
+     * @param all the registry that holds the session until it is closed
      */
     static ClientSession open(
             Function<ReadBarrier, SqlSession> sessions,
@@ -85,14 +90,17 @@ final class ClientSession implements Session {
         return opened;
     }
 
-    /** This member only goes forward, and has what it acknowledged: the session's own writes need no barrier. */
+    /**
+     * Waits for the read barrier if reads are linearizable. Reading the session's own writes needs no barrier: this
+     * member has applied all that it acknowledged, and never goes back.
+     */
     private void awaitLevel() throws SqlFailure {
         if (level == ReadLevel.LINEARIZABLE) {
             barrier.await();
         }
     }
 
-    /** Something that this session does. */
+    /** An operation that runs under the session's lock. */
     private interface Call<T> {
         T run() throws SqlFailure, SessionException;
     }
@@ -190,7 +198,10 @@ final class ClientSession implements Session {
         session.setWithoutKeys(!transaction.foreignKeys());
     }
 
-    /** Whether it takes effect whole by itself, or says where its transactions begin and end. */
+    /**
+     * Returns whether the request needs no enclosing transaction: it is a single execution, or has its own transaction
+     * control statements.
+     */
     private static boolean isOneStep(List<SqlText> texts, Request request) {
         return texts.size() * request.parameters().size() <= 1
                 || texts.stream().anyMatch(text -> CONTROL.contains(text.verb()));
@@ -226,7 +237,10 @@ final class ClientSession implements Session {
         }
     }
 
-    /** Where that fails, a part would stay of what takes effect as a whole: nothing stays of the transaction then. */
+    /**
+     * Releases the savepoint around a multi-statement request, after rolling back to it unless {@code keep} is set. If
+     * that fails, the whole transaction is rolled back so that the request stays atomic.
+     */
     private void endSavepoint(boolean keep) throws SqlFailure {
         try {
             if (!keep) {
@@ -235,7 +249,8 @@ final class ClientSession implements Session {
             control("RELEASE " + WHOLE);
         } catch (SqlFailure failure) {
             session.close();
-            throw failure.kind() == SqlFailure.Kind.CANCELLED // which means that the transaction goes on
+            // CANCELLED would imply that the transaction is still open
+            throw failure.kind() == SqlFailure.Kind.CANCELLED
                     ? SqlFailure.conflict("ended before it was done or undone; repeat the transaction")
                     : failure;
         }
@@ -332,10 +347,10 @@ final class ClientSession implements Session {
         try {
             boolean gone = ended && !closed;
             if (gone) {
-                giveUp("rolled back"); // which the database does, too, as soon as nobody is here
+                giveUp("rolled back"); // the closing database would also do this once it gets the lock
                 inTransaction = false;
             }
-            forgotten = null; // it is what the client wants
+            forgotten = null; // the client wants a rollback anyway, so report no abort
             if (!gone) {
                 end(session::rollback);
             }
@@ -344,7 +359,7 @@ final class ClientSession implements Session {
         }
     }
 
-    /** One of the two ends. */
+    /** A commit or a rollback. */
     private interface End {
         void run() throws SqlFailure;
     }
@@ -374,7 +389,7 @@ final class ClientSession implements Session {
     public boolean answers(int timeoutMillis) {
         if (closed || ended || inTransaction) {
             return !closed
-                    && !ended; // a failure now would end the transaction, and its client has to hear of that elsewhere
+                    && !ended; // a failing probe would abort the transaction without the client noticing
         }
         try {
             execute(new Request("SELECT 1", Request.of("").parameters(), 1, timeoutMillis, ANY_STATE));
@@ -384,7 +399,9 @@ final class ClientSession implements Session {
         }
     }
 
-    /** Whether its client has left a transaction or results alone for so long. Does not block. */
+    /**
+     * Returns whether the client has left a transaction or cursor idle for at least {@code nanosMax}. Does not block.
+     */
     boolean isForgotten(long nanosMax) {
         if (!calls.tryLock()) {
             return false;
@@ -396,7 +413,10 @@ final class ClientSession implements Session {
         }
     }
 
-    /** Ends those, which may take long. */
+    /**
+     * Rolls back the transaction and closes the cursors if they have been idle for at least {@code nanosMax}. May take
+     * long.
+     */
     void endIfForgotten(long nanosMax) {
         if (!calls.tryLock()) {
             return;
@@ -418,13 +438,13 @@ final class ClientSession implements Session {
         try {
             session.close();
         } catch (SqlFailure e) {
-            // it is over all the same
+            // the transaction has ended regardless
         } finally {
             settle();
         }
     }
 
-    /** The database is closed here: ends what runs, and refuses what comes. */
+    /** Cancels the running call and rejects further calls, because the database is closing on this member. */
     void end() {
         ended = true;
         alone("the database was closed on this member, and kept nothing of the transaction; repeat it on another");
@@ -439,7 +459,7 @@ final class ClientSession implements Session {
         all.remove(this);
     }
 
-    /** Ends the call of another thread, if there is one, and what is open. */
+    /** Cancels another thread's running call, if any, then rolls back the transaction and closes the cursors. */
     private void alone(String reason) {
         boolean interrupted = false;
         for (boolean alone = calls.tryLock(); !alone; ) {

@@ -1,6 +1,9 @@
 package io.quorlite.sql;
 
-/** Statements did something else here than on their leader: this member must not serve the database before it took a copy. */
+/**
+ * Thrown if statements gave different results on this member than on the leader. The member must not serve the database
+ * until it has installed a snapshot.
+ */
 final class DivergedException extends Exception {
     private static final long serialVersionUID = 1;
 

@@ -8,8 +8,8 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
- * Databases that were dropped, and are not gone yet: closing one takes as long as what is under way there, for which the log, and with
- * it all keys, must not wait. Thread-safe.
+ * Dropped databases whose removal is still pending. Closing a database waits for its running statements, so it happens
+ * in the background: the Raft apply thread, and with it the key-value store, must not wait. Thread-safe.
  */
 final class DroppedDatabases {
     private final Executor threads;
@@ -19,7 +19,11 @@ final class DroppedDatabases {
         this.threads = threads;
     }
 
-    /** @param removal closes the database and deletes its files; throws nothing */
+    /**
+     * Schedules the removal of a database.
+     *
+     * @param removal closes the database and deletes its files; must not throw
+     */
     void add(long id, Runnable removal) {
         FutureTask<Void> gone = new FutureTask<>(removal, null) {
             @Override
@@ -31,22 +35,25 @@ final class DroppedDatabases {
         try {
             threads.execute(gone);
         } catch (RejectedExecutionException e) {
-            gone.run(); // too much waits there
+            gone.run(); // the executor is saturated
         }
     }
 
-    /** Whether something of it may be left, and goes by itself. */
+    /** Returns whether the removal of the database is pending or in progress. */
     boolean contains(long id) {
         return going.containsKey(id);
     }
 
-    /** Waits until nothing of it is left, before its place is taken again; removes it where nobody has begun to. */
+    /**
+     * Waits until the database is removed, so that its file name can be reused. Runs the removal on this thread if it
+     * has not started.
+     */
     void await(long id) {
         FutureTask<Void> gone = going.get(id);
         if (gone == null) {
             return;
         }
-        gone.run(); // does nothing where another thread has begun
+        gone.run(); // a no-op if another thread has started it
         boolean interrupted = false;
         while (!gone.isDone()) {
             try {

@@ -11,13 +11,17 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The nodes that run in this process, for URLs that name one of them. Thread-safe. */
+/** The registry of the nodes in this process, which resolves embedded JDBC URLs by node name. Thread-safe. */
 public final class EmbeddedNodes implements SessionProvider {
-    /** What a node gives. */
+    /** A node that provides SQL databases. */
     public interface Node {
         String name();
 
-        /** @param create whether the first connection makes a database that is not there */
+        /**
+         * Returns a source of sessions for a database.
+         *
+         * @param create whether the first connection creates the database if it does not exist
+         */
         SessionSource source(String database, boolean create);
     }
 
@@ -25,7 +29,7 @@ public final class EmbeddedNodes implements SessionProvider {
 
     private static final List<Node> RUNNING = new CopyOnWriteArrayList<>();
 
-    /** From now on URLs find it; several may have one name, and then none of them is found. */
+    /** Registers a node. If several nodes have the same name, a URL with that name fails as ambiguous. */
     public static void add(Node node) {
         RUNNING.add(node);
     }

@@ -2,12 +2,15 @@ package io.quorlite.sql;
 
 import org.jspecify.annotations.Nullable;
 
-/** Something that a session waits for, and that another thread may end. Thread-safe. */
+/** A blocking wait of a session that another thread can cancel. Thread-safe. */
 final class EndableWait {
-    private @Nullable Thread waiting; // guarded by this, as is the next
+    private @Nullable Thread waiting; // guarded by this, as is the next field
     private boolean ended;
 
-    /** Fails as {@link SqlFailure.Kind#CANCELLED}, and leaves its thread interrupted, where that is interrupted. */
+    /**
+     * A blocking operation. If its thread is interrupted, it must fail with {@link SqlFailure.Kind#CANCELLED} and leave
+     * the interrupt flag set.
+     */
     interface Wait {
         void run() throws SqlFailure;
     }
@@ -23,13 +26,13 @@ final class EndableWait {
                 waiting = null;
                 if (ended) {
                     ended = false;
-                    Thread.interrupted(); // it was for the wait alone
+                    Thread.interrupted(); // clear the interrupt, which was meant only for the wait
                 }
             }
         }
     }
 
-    /** Does nothing where nobody waits. */
+    /** Interrupts the waiting thread, if there is one. */
     synchronized void end() {
         if (waiting != null && !ended) {
             ended = true;

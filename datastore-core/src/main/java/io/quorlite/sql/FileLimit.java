@@ -7,14 +7,15 @@ import org.jspecify.annotations.Nullable;
 import org.sqlite.SQLiteConnection;
 
 /**
- * Has SQLite end a statement that would make a database's file too long: a client's by the {@link SqlQuota}, the log's by what the
- * disk has. Nothing else that is written may meet that, as a commit or what runs again. Belongs to who writes.
+ * A size limit on a database file, enforced by SQLite's {@code max_page_count}. The {@link SqlQuota} limits clients'
+ * statements, and the free disk space limits log entries. The limit must be lifted for all other writes, such as
+ * commits and replays. Used only by the holder of the write lock.
  */
 final class FileLimit {
-    /** With more free than this, looking now and then is enough. */
+    /** With at least this much free disk space, no page limit is set for log entries: the periodic check is enough. */
     private static final long PLENTY_BYTES = 16L << 30;
 
-    /** What the log brings is in the WAL before it is in the file. */
+    /** Applied pages take disk space twice: in the WAL, then in the database file. */
     private static final int COPIES = 2;
 
     private static final String PAGES_MAX = "PRAGMA max_page_count";
@@ -27,7 +28,11 @@ final class FileLimit {
     private final long unlimited;
     private boolean on;
 
-    /** @param database its id */
+    /**
+     * Creates a limit that is initially lifted.
+     *
+     * @param database the database id
+     */
     FileLimit(SQLiteConnection connection, SqlQuota quota, long database, LogRoom room) throws SQLException {
         this.connection = connection;
         this.quota = quota;
@@ -37,7 +42,9 @@ final class FileLimit {
         this.unlimited = SqliteDatabase.number(connection, PAGES_MAX);
     }
 
-    /** For a client's statement, until {@link #lift}. A file that is too long already may not grow. */
+    /**
+     * Limits the file to its quota for a client's statement, until {@link #lift}. A file above its quota cannot grow.
+     */
     void setForClient() {
         long bytes = quota.bytesFor(database);
         if (bytes != Long.MAX_VALUE) {
@@ -45,7 +52,7 @@ final class FileLimit {
         }
     }
 
-    /** For what the log has, until {@link #lift}. */
+    /** Limits the file's growth to half the free disk space while a log entry is applied, until {@link #lift}. */
     void setForLog() {
         long free = room.freeBytes();
         if (free < PLENTY_BYTES) {
@@ -53,7 +60,7 @@ final class FileLimit {
         }
     }
 
-    /** Does nothing where it is not set. */
+    /** Removes the limit, if one is set. */
     void lift() {
         if (on) {
             pages(unlimited);
@@ -74,12 +81,12 @@ final class FileLimit {
         }
     }
 
-    /** Whether the disk has no room any more for what the log brings. */
+    /** Returns whether the disk is too full to continue applying log entries. */
     boolean isDiskSpent() {
         return room.isSpent();
     }
 
-    /** Null where there is no quota. */
+    /** Returns the rejection for a write that exceeds the quota, or null if there is no quota. */
     @Nullable WriteRefusal refusal() {
         return quota.bytes() == 0 ? null : quota.refusal();
     }

@@ -14,7 +14,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The databases of a member that does not run take what is left for them in its log, which is about to be given up. For one thread.
+ * Applies the remaining commit groups in a stopped member's Raft log to its SQL databases, before the log is discarded.
+ * Not thread-safe.
  */
 public final class LastRounds implements AutoCloseable {
     private final Map<Long, Long> counted;
@@ -23,8 +24,11 @@ public final class LastRounds implements AutoCloseable {
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
 
     /**
-     * @param directory of the databases
-     * @param counted how many rounds each has had at {@code index}, by id
+     * Opens the databases.
+     *
+     * @param directory the directory that contains the databases
+     * @param counted the number of commit groups that each database should have applied at {@code index}, by database
+     *     id
      */
     public LastRounds(Path directory, Map<Long, Long> counted, long index) throws IOException {
         this.counted = counted;
@@ -42,12 +46,15 @@ public final class LastRounds implements AutoCloseable {
         completeIndex = databases.begin(counted, index);
     }
 
-    /** Behind which entry databases lack something; that of the constructor where none does. */
+    /**
+     * Returns the log index up to which all databases are complete. It is the constructor's {@code index} if none is
+     * lagging.
+     */
     public long completeIndex() {
         return completeIndex;
     }
 
-    /** Does what an entry has for the databases. In the log's order. */
+    /** Applies the commit groups in a log entry. Must be called in log order. */
     public void apply(long index, long term, byte[] entry) throws IOException {
         for (Proposal proposal : CommandCodec.decode(entry)) {
             SqlRound round = SqlRound.in(proposal.command(), term);
@@ -66,7 +73,10 @@ public final class LastRounds implements AutoCloseable {
         }
     }
 
-    /** How many rounds each has had where that is not what was counted, by id; without those of which nothing is there. */
+    /**
+     * Returns, by database id, the number of applied commit groups of each database in which it differs from the
+     * expected number. Omits databases that have applied none.
+     */
     public SortedMap<Long, Long> miscounted() {
         SortedMap<Long, Long> miscounted = new TreeMap<>();
         counted.forEach((id, count) -> {
@@ -79,7 +89,7 @@ public final class LastRounds implements AutoCloseable {
         return miscounted;
     }
 
-    /** What was done is on the disk when this returns. */
+    /** Closes the databases. All applied changes are durable when this method returns. */
     @Override
     public void close() {
         databases.close();

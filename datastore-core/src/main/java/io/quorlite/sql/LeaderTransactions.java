@@ -16,7 +16,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Clients' transactions on the member that leads, from their first write on. Thread-safe; one thread at a time has a {@link Turn}.
+ * Runs clients' transactions on the leader, from their first write on. Thread-safe, but each {@link Turn} must be used
+ * by one thread at a time.
  */
 final class LeaderTransactions {
     private static final Set<String> FREEING = Set.of("DELETE", "DROP", "VACUUM", "PRAGMA");
@@ -28,9 +29,11 @@ final class LeaderTransactions {
     private final Consumer<Throwable> failures;
 
     /**
+     * Creates the transaction runner of one database.
+     *
      * @param millis the wall clock
-     * @param refusal of changes; null where they are taken
-     * @param failures hears of an error after which nobody can write here
+     * @param refusal supplies the reason why writes are currently rejected, or null if they are accepted
+     * @param failures called with an error that leaves this replica unable to write
      */
     LeaderTransactions(
             SqlReplica replica,
@@ -46,9 +49,9 @@ final class LeaderTransactions {
     }
 
     /**
-     * A transaction that has had no turn yet.
+     * Creates a transaction that does not hold the write lock yet.
      *
-     * @param withoutKeys whether foreign keys do not matter in it
+     * @param withoutKeys whether foreign keys are not enforced in it
      */
     Turn turn(Transcript transcript, boolean withoutKeys) {
         Turn turn = new Turn(transcript, turns.news());
@@ -57,15 +60,16 @@ final class LeaderTransactions {
         return turn;
     }
 
-    /** Waits for the turn, which comes anyway with the first statement. */
+    /** Acquires the write lock now. Otherwise the first statement acquires it. */
     void begin(Turn turn) throws SqlFailure {
         use(turn, null, transaction -> true);
     }
 
     /**
-     * Runs a statement with one set of parameters after the other, when the transaction's turn has come.
+     * Acquires the write lock and runs a statement once for each parameter set.
      *
-     * @throws SqlFailure if one failed; those before it did what they did. After a conflict the transaction is over.
+     * @throws SqlFailure if an execution fails; the earlier executions keep their effects. A conflict ends the
+     *     transaction.
      */
     List<SqlResult> execute(Turn turn, String sql, List<List<SqlValue>> parameterSets) throws SqlFailure {
         List<SqlResult> results = new ArrayList<>(parameterSets.size());
@@ -73,18 +77,18 @@ final class LeaderTransactions {
             return use(turn, sql, transaction -> run(turn, transaction, sql, parameterSets, results));
         } catch (SqlFailure failure) {
             if (turn.ended) {
-                awaitEnd(turn); // what a constraint found may be lost with its round
+                awaitEnd(turn); // a constraint error may depend on a commit group that is not committed yet
             }
             throw failure;
         }
     }
 
-    /** What a statement wants and gives, by the schema as the transaction has it. */
+    /** Describes a statement's parameters and columns, using the schema as the transaction sees it. */
     Description describe(Turn turn, String sql) throws SqlFailure {
         return use(turn, sql, transaction -> transaction.describe(sql));
     }
 
-    /** The same for a transaction that ends with it, and is kept if it went well. */
+    /** Runs a statement once for each parameter set, and commits the transaction if all executions succeed. */
     List<SqlResult> executeAndCommit(Turn turn, String sql, List<List<SqlValue>> parameterSets) throws SqlFailure {
         turn.endsWithFailure = true;
         List<SqlResult> results = new ArrayList<>(parameterSets.size());
@@ -98,7 +102,7 @@ final class LeaderTransactions {
                 }
                 done = new Ran(List.of(), e);
             }
-            // One that failed halfway leaves its rows, as SQLite has it; of several all or none.
+            // As in SQLite, a single statement that fails halfway (OR FAIL) keeps its rows. A batch is atomic.
             end(turn, transaction, done.failure == null || parameterSets.size() == 1);
             return done;
         });
@@ -110,10 +114,10 @@ final class LeaderTransactions {
     }
 
     /**
-     * Ends the transaction, and waits until the log has it.
+     * Commits the transaction and waits until its commit group is committed in the Raft log.
      *
-     * @throws SqlFailure a conflict: nothing was kept; or the outcome is unknown; or what constraints said that wait for the
-     *     commit
+     * @throws SqlFailure on a conflict (the transaction was rolled back), an unknown outcome, or a violated deferred
+     *     constraint
      */
     void commit(Turn turn) throws SqlFailure {
         end(turn, true);
@@ -121,9 +125,9 @@ final class LeaderTransactions {
     }
 
     /**
-     * Ends the transaction without a trace.
+     * Rolls the transaction back.
      *
-     * @throws SqlFailure a conflict, where what it had read is lost
+     * @throws SqlFailure a conflict, if the transaction read data of a commit group that was then not committed
      */
     void rollback(Turn turn) throws SqlFailure {
         if (turns.isLost(turn)) {
@@ -135,17 +139,20 @@ final class LeaderTransactions {
         awaitOutcome(turn);
     }
 
-    /** Whether it is over though its client has not ended it: a constraint did, say. */
+    /**
+     * Returns whether the transaction ended without a commit or rollback by its client, for example because of a
+     * constraint.
+     */
     boolean isOver(Turn turn) {
         return turns.isLost(turn);
     }
 
-    /** The same without a word to anybody, and without waiting. */
+    /** Rolls the transaction back without waiting and without reporting an error. */
     void abandon(Turn turn) {
         turns.abandon(turn, SqlFailure.conflict("the transaction was given up"));
     }
 
-    /** Ends the statement that the transaction runs or waits for, if it does. Any thread. */
+    /** Cancels the transaction's running or waiting statement, if any. May be called from any thread. */
     void cancel(Turn turn) {
         turns.cancel(turn);
     }
@@ -156,8 +163,8 @@ final class LeaderTransactions {
     }
 
     /**
-     * What leaves nothing for the log is told by this member alone: another one may lead by now, and have changed what the client
-     * was told.
+     * Verifies with a read barrier that a transaction without a log entry saw the latest state. No quorum has confirmed
+     * its results, and a newer leader may have changed the data.
      */
     private void requireNewest(Turn turn) throws SqlFailure {
         ReadBarrier barrier = turn.barrier;
@@ -173,7 +180,10 @@ final class LeaderTransactions {
         }
     }
 
-    /** Where the transaction left nothing to keep, only what it had seen of others can be in doubt. */
+    /**
+     * Waits for the outcome of the transaction's commit group. If the transaction changed nothing, only its reads are
+     * in doubt, so an unknown outcome is reported as a conflict.
+     */
     private void awaitOutcome(Turn turn) throws SqlFailure {
         try {
             turns.awaitOutcome(turn);
@@ -184,9 +194,9 @@ final class LeaderTransactions {
         }
     }
 
-    /** Ends it, and does not wait for what the log says. */
+    /** Commits (if {@code keep}) or rolls back the transaction locally, without waiting for replication. */
     void end(Turn turn, boolean keep) throws SqlFailure {
-        turn.endsWithFailure = true; // whatever it is, the client does not come again
+        turn.endsWithFailure = true; // the client makes no further call, whatever the failure
         turn.ending = true;
         try {
             use(turn, null, transaction -> {
@@ -198,14 +208,22 @@ final class LeaderTransactions {
         }
     }
 
-    /** Behind a statement that is cancelled its transaction goes on, and here nothing does. */
+    /**
+     * Converts a cancellation during commit or rollback into a conflict, because CANCELLED implies that the transaction
+     * is still open.
+     */
     private static SqlFailure ofEnd(SqlFailure failure) {
         return failure.kind() == SqlFailure.Kind.CANCELLED
                 ? SqlFailure.conflict("ended before it was done, and nothing was kept; repeat the transaction")
                 : failure;
     }
 
-    /** @param results of the first sets, where the transaction was begun again since: it has repeated them */
+    /**
+     * Runs the statement for each parameter set that has no result yet.
+     *
+     * @param results the results so far, to which this method appends; after a restart of the transaction, their
+     *     executions have already been replayed
+     */
     private List<SqlResult> run(
             Turn turn,
             OwnTransaction transaction,
@@ -218,7 +236,7 @@ final class LeaderTransactions {
         boolean mayGrow = writes && !isFreeing(sql);
         requireTaken(writes, mayGrow);
         SqlWriter writer = replica.writer();
-        writer.setGrowing(mayGrow ? refusal : null); // one statement may fill a disk
+        writer.setGrowing(mayGrow ? refusal : null); // a single statement can fill the disk
         try {
             for (List<SqlValue> parameters : parameterSets.subList(results.size(), parameterSets.size())) {
                 SqlResult result = turn.transcript.ask(transaction, sql, parameters, millis.getAsLong());
@@ -236,13 +254,13 @@ final class LeaderTransactions {
         }
     }
 
-    /** Whether it says a rowid that may be another's when others insert before it. */
+    /** Returns whether the result reveals a rowid that could change if other transactions insert first. */
     private static boolean tellsOfRow(StatementTraits traits, SqlResult result, boolean rowids) {
         boolean inserted = result.changes() > 0 && traits.rowid() != StatementTraits.Rowid.STAYS;
         return result.rows() == null ? inserted && rowids : inserted || traits.asksSession();
     }
 
-    /** What deletes is taken on a full disk, too: it makes room. */
+    /** Throws if the write is currently rejected. Statements that free space are accepted even on a full disk. */
     private void requireTaken(boolean writes, boolean mayGrow) throws SqlFailure {
         WriteRefusal now = refusal.get();
         if (now != null && writes && (now.whole() || mayGrow)) {
@@ -254,7 +272,7 @@ final class LeaderTransactions {
         try {
             return transaction.traits(sql);
         } catch (SqlFailure e) {
-            return null; // which is told when it runs
+            return null; // the error is reported when the statement runs
         }
     }
 
@@ -276,7 +294,7 @@ final class LeaderTransactions {
 
     private record Ran(List<SqlResult> results, @Nullable SqlFailure failure) {}
 
-    /** Something that is done with the writer. */
+    /** An operation that runs while the write lock is held. */
     private interface Use<T> {
         T run(OwnTransaction transaction) throws SqlFailure, SQLException;
     }
@@ -301,7 +319,8 @@ final class LeaderTransactions {
             } catch (OwnRound.ReplayException e) {
                 throw abort(turn, e.reason());
             } catch (RuntimeException | Error e) {
-                throw broken(e); // want of memory, too, may have come anywhere within, and nobody else ends the use
+                // also out of memory: the writer's state is unknown, and nothing else releases the lock
+                throw broken(e);
             }
             SqlFailure told = turns.leave(turn, begunNanos, failure);
             if (told == null && result != null) {
@@ -361,11 +380,14 @@ final class LeaderTransactions {
         return told;
     }
 
-    /** Begins the transaction, for the first time or again, in the round that is open. */
+    /**
+     * Begins the transaction in the open commit group, starting a group if necessary, and replays its earlier
+     * statements.
+     */
     private OwnTransaction begun(Turn turn) throws SqlFailure, SQLException {
         OwnRound round = replica.own();
         if (round != null && round.isWithoutKeys() != turn.withoutKeys) {
-            replica.undo(); // nobody finished anything in it
+            replica.undo(); // the group has no finished transaction
             round = null;
         }
         if (round == null) {
@@ -376,11 +398,12 @@ final class LeaderTransactions {
         }
         Transcript transcript = turn.transcript;
         OwnTransaction transaction = round.begin(transcript.seed(), transcript.memory());
-        if (round.size() > 0 || replica.position().sequence() != turn.readSequence) { // else it has read what is there
+        if (round.size() > 0 || replica.position().sequence() != turn.readSequence) {
+            // otherwise its reads are still current
             try {
                 transcript.repeat(transaction);
             } catch (SqlFailure e) {
-                round.abandon(); // what was repeated by then must not go on without the rest
+                round.abandon(); // a partial replay must not stay in the group
                 throw e;
             }
         }

@@ -4,16 +4,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * The term in which a database takes this member's writes. That begins a while after the election: when the database has done all that
- * came before. Thread-safe.
+ * The Raft term in which a database accepts writes on this member. It is set some time after the election, once the
+ * database has applied all earlier entries. Thread-safe.
  */
 final class LeadingTerm {
-    /** Nobody tells a database of a term that ends before it began there. */
+    /** The polling interval. A database is not notified if leadership is lost before its term was set. */
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private volatile long term;
 
-    /** 0 for none. */
+    /** Returns the term, or 0 if the database accepts no writes on this member. */
     long get() {
         return term;
     }
@@ -23,14 +23,14 @@ final class LeadingTerm {
         notifyAll();
     }
 
-    /** Waits until there is one, as long as one is {@code coming}. */
+    /** Waits until a term is set, {@code coming} returns false, or {@code nanosMax} has passed. */
     void await(BooleanSupplier coming, long nanosMax) throws SqlFailure {
         for (long waited = 0; term == 0 && waited < nanosMax && coming.getAsBoolean(); waited += LOOK_NANOS) {
             pause();
         }
     }
 
-    @SuppressWarnings("WaitNotInLoop") // the caller's, which asks others without this lock
+    @SuppressWarnings("WaitNotInLoop") // the caller loops, so that it can poll without this lock
     private synchronized void pause() throws SqlFailure {
         try {
             if (term == 0) {

@@ -1,8 +1,11 @@
 package io.quorlite.sql;
 
-/** What room a member's disk has for changes that the log brings, which nobody there may refuse. Thread-safe; asked often. */
+/**
+ * The disk space available for applying committed log entries, which a member cannot reject. Implementations must be
+ * thread-safe and cheap to call.
+ */
 public interface LogRoom {
-    /** Of a disk that is never full. */
+    /** A disk that is never full. */
     LogRoom ENDLESS = new LogRoom() {
         @Override
         public long freeBytes() {
@@ -15,9 +18,12 @@ public interface LogRoom {
         }
     };
 
-    /** How much may be taken, as of a moment ago, with enough left for the log itself and for what frees space. */
+    /**
+     * Returns a recent value of the usable bytes. Excludes the space kept for the Raft log and for operations that free
+     * space.
+     */
     long freeBytes();
 
-    /** Whether so little is left by now that who writes must end. */
+    /** Returns whether the disk is so full that a running write must be aborted. */
     boolean isSpent();
 }

@@ -46,7 +46,7 @@ record Nesting(int levels, boolean dependsOnData, boolean writes, Set<String> na
         int operators; // of the current item
         int inner; // levels of the deepest group in the current item
         int deepest; // of the earlier items
-        int shared; // levels that count for every item
+        int shared; // levels that apply to every item
 
         Group(boolean substituted) {
             this.substituted = substituted;
@@ -68,7 +68,7 @@ record Nesting(int levels, boolean dependsOnData, boolean writes, Set<String> na
         /** Longer tokens are not copied. */
         private static final int NAME_LENGTH_MAX = 256;
 
-        /** SQLite's parser rejects a statement before it has so many open parentheses. */
+        /** SQLite's parser rejects a statement before it reaches this many open parentheses. */
         private static final int GROUPS_MAX = 100_000;
 
         private static final int NAMES_MAX = 10_000;
@@ -122,7 +122,7 @@ record Nesting(int levels, boolean dependsOnData, boolean writes, Set<String> na
             group.operators += secondHalf ? 0 : 1;
         }
 
-        /** Returns the token in lower case if it is not quoted. */
+        /** Records the current token. Returns it in lower case if it is an unquoted word, otherwise an empty string. */
         private String word(char first) {
             if (tokens.end() - tokens.start() > NAME_LENGTH_MAX) {
                 dependsOnData = true; // it may be a name that is missing from the set

@@ -8,23 +8,25 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Answers that a client has not read to the end. Not thread-safe. */
+/** A session's open cursors: result sets that the client has not read to the end. Not thread-safe. */
 final class OpenCursors {
     static final int MAX = 100;
 
-    /** About what the rows of a page take, unless there is one only. */
+    /** The approximate maximum size of a page of rows. A page has at least one row, however large. */
     static final long PAGE_BYTES = 1 << 20;
 
-    /** Finds rows that nobody has read yet. */
+    /** Reads further rows of an open query from SQLite. */
     interface Reading {
         List<@Nullable Object[]> read(UnreadRows rows, int rowsMax, long bytesMax) throws SqlFailure;
     }
 
     /**
-     * @param rows the next ones
-     * @param unread those behind them; null for none
-     * @param ofTransaction whether it ends with the one that is open
-     * @param bytes of all rows in the list that {@code rows} is a view of
+     * The remaining rows of a cursor.
+     *
+     * @param rows the buffered rows, which come first
+     * @param unread the rows not yet read from SQLite; null if there are none
+     * @param ofTransaction whether the cursor closes with the current transaction
+     * @param bytes the heap size of all rows in the list that {@code rows} is a view of
      */
     private record Rest(
             List<@Nullable Object[]> rows, @Nullable UnreadRows unread, boolean ofTransaction, long bytes) {
@@ -47,7 +49,7 @@ final class OpenCursors {
         this.reading = reading;
     }
 
-    /** The first rows of an answer. */
+    /** Returns the first page of a result, and opens a cursor if more rows remain. */
     Page open(SqlRows answer, int pageRows, boolean ofTransaction) throws SessionException {
         List<@Nullable Object[]> rows = answer.rows();
         int end = pageEnd(rows, pageRows);
@@ -112,13 +114,15 @@ final class OpenCursors {
         }
     }
 
-    /** What is in memory stays: the transaction has ended before its client was told of any answer. */
+    /**
+     * Keeps fully buffered cursors open beyond their transaction, which ended before the client received any result.
+     */
     void outliveTransaction() {
         open.replaceAll((cursor, rest) -> rest.unread == null ? new Rest(rest.rows, null, false, rest.bytes) : rest);
     }
 
     void endOfTransaction() {
-        open.values().removeIf(Rest::ofTransaction); // what they need has ended with it
+        open.values().removeIf(Rest::ofTransaction); // their SQLite statements ended with the transaction
     }
 
     boolean isEmpty() {

@@ -17,11 +17,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The parts of a database whose file is open.
+ * The components of a database whose file is open.
  *
- * @param readers for clients
- * @param turns who has the writer
- * @param leader clients' transactions that write, where this member leads
+ * @param readers the read connections for clients
+ * @param turns the scheduler of the write lock
+ * @param leader runs clients' write transactions while this member is the leader
  */
 record OpenDatabase(SqlReplica replica, SqlReaders readers, WriterTurns turns, LeaderTransactions leader) {
     private static final Logger log = LoggerFactory.getLogger(OpenDatabase.class);
@@ -29,10 +29,10 @@ record OpenDatabase(SqlReplica replica, SqlReaders readers, WriterTurns turns, L
     private static final List<String> PARTS = List.of("", "-wal");
 
     /**
-     * Opens it; it is made where it is missing. A damaged one begins anew, from the log or a copy, and stays beside the new one: an
-     * only member has nothing else of it.
+     * Opens the database file, creating it if it is missing. A corrupt file is replaced by an empty one, to be rebuilt
+     * from the log or a snapshot. The corrupt file is kept next to it, because a single-node cluster has no other copy.
      *
-     * @param length as in {@link SqlReplica#tellLength}
+     * @param length receives the file's length; see {@link SqlReplica#tellLength}
      */
     static OpenDatabase open(
             Path file,
@@ -53,7 +53,7 @@ record OpenDatabase(SqlReplica replica, SqlReaders readers, WriterTurns turns, L
         try {
             replica.writer().limitStatements(surroundings.statementNanosMax());
             replica.writer().limitFile(new FileLimit(replica.database().writer(), quota, id, surroundings.room()));
-            // A write also needs a statement journal, and a new index a sort of its table: both must work at the quota.
+            // A write needs a statement journal, and CREATE INDEX sorts its table. Both must work even at the quota.
             AtomicLong committed = new AtomicLong();
             replica.writer()
                     .limits()
@@ -75,7 +75,7 @@ record OpenDatabase(SqlReplica replica, SqlReaders readers, WriterTurns turns, L
         return file.toString().endsWith(DAMAGED);
     }
 
-    /** Where a damaged file is kept as it was. */
+    /** Returns the path to which a corrupt database file is moved. */
     static Path damaged(Path file) {
         return DatabaseFiles.sibling(file, DAMAGED);
     }

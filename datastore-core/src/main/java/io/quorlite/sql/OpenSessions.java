@@ -12,11 +12,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sessions of a database. Clients forget transactions and results: those keep the WAL from starting over, so that it would grow for
- * ever, and the database from being closed. Thread-safe.
+ * The open sessions of a database. Ends transactions and cursors that clients leave idle, because they prevent the WAL
+ * from being reset, so that it grows without limit, and keep the database open. Thread-safe.
  */
 final class OpenSessions implements AutoCloseable {
-    /** So long a transaction or a result may wait for its client. */
+    /** The idle timeout of a transaction or cursor. */
     static final long IDLE_NANOS_MAX = TimeUnit.MINUTES.toNanos(5);
 
     private static final long LOOK_SECONDS = 30;
@@ -26,19 +26,25 @@ final class OpenSessions implements AutoCloseable {
     private final Consumer<Throwable> failures;
     private final Set<ClientSession> open = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean ending = new AtomicBoolean();
-    private @Nullable ScheduledFuture<?> looking; // while there are any; guarded by this
+    private @Nullable ScheduledFuture<?> looking; // the periodic idle check, set while sessions exist; guarded by this
     private boolean closed;
 
     /**
-     * @param threads end what idles: a rollback may take long
-     * @param failures hears of an error there
+     * Creates an empty registry.
+     *
+     * @param threads the executor that ends idle transactions, since a rollback may take long
+     * @param failures called with any error on that executor
      */
     OpenSessions(Executor threads, Consumer<Throwable> failures) {
         this.threads = threads;
         this.failures = failures;
     }
 
-    /** @param timer says when to look; nothing that it is given here blocks */
+    /**
+     * Registers a session.
+     *
+     * @param timer runs the periodic idle check, which never blocks
+     */
     synchronized void add(ClientSession session, ScheduledExecutorService timer) throws SqlFailure {
         if (closed) {
             throw SqlFailure.closedHere();
@@ -50,7 +56,10 @@ final class OpenSessions implements AutoCloseable {
         open.add(session);
     }
 
-    /** Has the transactions and results ended that their clients have left alone for so long. Does not block. */
+    /**
+     * Ends, in the background, the transactions and cursors that have been idle for at least {@code nanosMax}. Does not
+     * block.
+     */
     void look(long nanosMax) {
         if (open.stream().noneMatch(one -> one.isForgotten(nanosMax)) || !ending.compareAndSet(false, true)) {
             return;
@@ -58,7 +67,7 @@ final class OpenSessions implements AutoCloseable {
         try {
             threads.execute(() -> end(nanosMax));
         } catch (RejectedExecutionException e) {
-            ending.set(false); // until the next look
+            ending.set(false); // retried at the next check
         }
     }
 
@@ -93,7 +102,7 @@ final class OpenSessions implements AutoCloseable {
         }
     }
 
-    /** Ends what they do; from now on each says that the database is gone. */
+    /** Cancels the sessions' running calls. Their later calls fail because the database is closed. */
     @Override
     public void close() {
         synchronized (this) {

@@ -30,7 +30,7 @@ final class OrderStatistic extends Function.Aggregate {
 
     private int count;
 
-    /** The type of the first value decides, as in the native versions. */
+    /** Whether the values are reals. The type of the first value decides, as in the native versions. */
     private boolean real;
 
     OrderStatistic(Kind kind, PlainSqlite sqlite, Circumstances circumstances) {
@@ -45,7 +45,7 @@ final class OrderStatistic extends Function.Aggregate {
         if (type == Codes.SQLITE_NULL) {
             return;
         }
-        // A text that is a number counts as that number.
+        // A TEXT value that parses as a number is treated as that number.
         Object number = type == Codes.SQLITE_TEXT
                 ? sqlite.ask("SELECT iif(radians(?1) IS NULL, NULL, ?1 + 0)", value_text(0))
                 : null;

@@ -8,13 +8,14 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Names that a database keeps for itself: clients can neither use them nor see what has them. Tools list what is there and take
- * all of it for their own: they would drop the table that says how far the database is, or refuse one that is not empty.
+ * Reserved names of internal objects, which clients can neither use nor see. Migration tools assume that they own every
+ * table: they would drop the table with the applied position, or reject the database as not empty.
  *
- * <p>SQLite lets nobody filter its list of tables. So each connection has views of that list, and queries ask these.
+ * <p>SQLite cannot filter its schema table. Each connection therefore has filtered views of it, and queries are
+ * rewritten to use those.
  */
 final class OwnNames {
-    /** Every such name begins with it. */
+    /** The prefix of all reserved names. */
     private static final String PREFIX = RoundTable.NAME;
 
     private static final String SCHEMA = PREFIX + "_schema";
@@ -37,31 +38,37 @@ final class OwnNames {
 
     private OwnNames() {}
 
-    /** Makes the views, for this connection alone. */
+    /** Creates the filtered views as temporary objects of this connection. */
     static void hide(Connection connection) throws SQLException {
         try (Statement statement = connection.createStatement()) {
             statement.executeUpdate("CREATE TEMP VIEW " + SCHEMA + " AS SELECT * FROM main.sqlite_schema" + OTHERS);
             statement.executeUpdate(
                     "CREATE TEMP VIEW " + TEMP_SCHEMA + " AS SELECT * FROM sqlite_temp_schema" + OTHERS);
             statement.executeUpdate("CREATE TEMP VIEW " + TABLES + " AS SELECT * FROM pragma_table_list" + OTHERS);
-            // Whoever opened the file in this process, and closed it, would end SQLite's locks on it.
+            // Hide the path: opening and closing the file elsewhere in this process would release SQLite's POSIX locks.
             statement.executeUpdate("CREATE TEMP VIEW " + DATABASES
                     + " AS SELECT seq, name, '' AS file FROM pragma_database_list WHERE name = 'main'");
         }
     }
 
-    /** What becomes of a {@code PRAGMA} without an argument; the same text for most. */
+    /**
+     * Rewrites a {@code PRAGMA} that lists tables or databases as a query of its filtered view. Returns any other
+     * unchanged.
+     */
     static String hidden(String sql, String pragma) {
         String view = PRAGMAS.get(pragma);
         return view == null ? sql : "SELECT * FROM " + view;
     }
 
-    /** Refuses a statement that names something of the database's own. */
+    /** Rejects a statement that uses a reserved name as an identifier. */
     static void refuse(String sql) throws SqlFailure {
         refuse(sql, false);
     }
 
-    /** The same for one that changes something, where SQLite takes a text for a name, too. */
+    /**
+     * Rejects a statement that has a reserved name as an identifier or a string literal. For writes, in which SQLite
+     * accepts a string as a name.
+     */
     static void refuseText(String sql) throws SqlFailure {
         refuse(sql, true);
     }
@@ -87,7 +94,10 @@ final class OwnNames {
         }
     }
 
-    /** A query that is told of nothing that is the database's own; the same text where it does not ask for what is there. */
+    /**
+     * Rewrites a query to read the filtered views instead of SQLite's schema tables. Returns it unchanged if it names
+     * none of them.
+     */
     static String hidden(String sql) {
         String lower = sql.toLowerCase(Locale.ROOT);
         if (SHOWN.keySet().stream().noneMatch(lower::contains)) {
@@ -96,7 +106,7 @@ final class OwnNames {
         StringBuilder shown = new StringBuilder();
         SqlTokens tokens = new SqlTokens(sql);
         int copied = 0;
-        int qualifier = -1; // where one begins, if a name follows it
+        int qualifier = -1; // offset of a possible schema qualifier, or -1
         boolean qualified = false;
         while (tokens.next()) {
             String view = sql.charAt(tokens.start()) == '\''

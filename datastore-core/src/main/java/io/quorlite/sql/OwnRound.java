@@ -11,17 +11,24 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The round that this member makes: transactions that are finished, and at most one that is not, in one transaction of
- * SQLite's. It is committed when the log has it, and else undone. Not thread-safe.
+ * The commit group that the leader is building: finished transactions and at most one open transaction, all within one
+ * SQLite transaction. It is committed locally once its log entry is committed, and otherwise rolled back. Not
+ * thread-safe.
  */
 final class OwnRound {
     static final int TRANSACTIONS_MAX = 256;
     static final long BYTES_MAX = 1 << 20;
 
-    /** So many may come and leave nothing: those who have ended in it wait meanwhile. */
+    /**
+     * The maximum number of transactions that may join the group and change nothing, since they delay the finished
+     * ones.
+     */
     static final int FRUITLESS_MAX = 32;
 
-    /** So long its statements may have run when another transaction comes in: interrupting that one has all run again. */
+    /**
+     * The execution time after which the group admits no more transactions, since interrupting one of them replays the
+     * whole group.
+     */
     private static final long NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final SqlWriter writer;
@@ -48,24 +55,28 @@ final class OwnRound {
         this.hash = base.hash();
     }
 
-    /** @param withoutKeys whether foreign keys do not matter in it; then it takes one transaction only */
+    /**
+     * Begins a commit group on top of {@code base}.
+     *
+     * @param withoutKeys whether foreign keys are not enforced; such a group holds only one transaction
+     */
     static OwnRound begin(SqlWriter writer, long database, RoundPosition base, long timeMillis, boolean withoutKeys)
             throws SQLException {
         writer.begin(withoutKeys);
         return new OwnRound(writer, database, base, timeMillis, withoutKeys || writer.hasDeferredKeys(), withoutKeys);
     }
 
-    /** The leader's clock when it began. */
+    /** Returns the leader's wall-clock time at the start of the group. */
     long timeMillis() {
         return timeMillis;
     }
 
-    /** Of all results up to the last finished transaction. */
+    /** Returns the hash of all results up to and including the last finished transaction. */
     long hash() {
         return hash;
     }
 
-    /** Whether no other transaction may come in. */
+    /** Returns whether the group admits no more transactions. */
     boolean isFull() {
         return alone
                 || size() >= TRANSACTIONS_MAX
@@ -74,7 +85,7 @@ final class OwnRound {
                 || fruitless >= FRUITLESS_MAX;
     }
 
-    /** Somebody has worked in it for so long. */
+    /** Adds to the group's total execution time. */
     void worked(long workNanos) {
         nanos += workNanos;
     }
@@ -83,17 +94,20 @@ final class OwnRound {
         return finished.size();
     }
 
-    /** Whether it takes one transaction only: its constraints are checked by the commit. */
+    /**
+     * Returns whether the group is limited to one transaction, for example because constraints are deferred to the
+     * commit.
+     */
     boolean isAlone() {
         return alone;
     }
 
-    /** Whether foreign keys do not matter in it. */
+    /** Returns whether foreign keys are not enforced in this group. */
     boolean isWithoutKeys() {
         return withoutKeys;
     }
 
-    /** Has it take no other transaction. Returns false where one is there. */
+    /** Limits the group to the current transaction. Returns false if it already has a finished transaction. */
     boolean becomeAlone() {
         alone |= finished.isEmpty();
         return alone;
@@ -108,7 +122,7 @@ final class OwnRound {
         return begun;
     }
 
-    /** Adds the transaction that is under way, if it changed anything. */
+    /** Finishes the current transaction, and adds it to the group if it changed anything. */
     void finish() throws SQLException {
         OwnTransaction done = taken();
         if (writer.isUnwanted()) {
@@ -125,11 +139,11 @@ final class OwnRound {
         bytes += done.bytes();
     }
 
-    /** Undoes the transaction that is under way. */
+    /** Rolls back the current transaction. */
     void abandon() throws SQLException {
         OwnTransaction undone = taken();
         if (writer.isUnwanted()) {
-            return; // all of it is undone next, and SQLite may have done so already
+            return; // the whole group is about to be rolled back, if SQLite has not done so already
         }
         fruitless += finished.isEmpty() ? 0 : 1;
         if (!undone.isOver()) {
@@ -150,12 +164,12 @@ final class OwnRound {
     }
 
     /**
-     * Does everything again, after SQLite rolled it back or may have: a statement that was interrupted takes along what all
-     * others did.
+     * Replays the whole group after SQLite has, or may have, rolled it back. An interrupted statement rolls back the
+     * work of all transactions in the group.
      */
     void repeat() {
         if (writer.isUnwanted()) {
-            return; // all of it is undone next
+            return; // the whole group is about to be rolled back
         }
         writer.stack().invalidate(); // the statement that failed may have unloaded the schema
         LargeStack.run(this::replay);
@@ -196,7 +210,7 @@ final class OwnRound {
         }
     }
 
-    /** What goes into the log. */
+    /** Returns the command that replicates the finished transactions. */
     SqlRound sealed() {
         return new SqlRound(database, base.sequence() + 1, base.hash(), hash, alone, withoutKeys, timeMillis, finished);
     }

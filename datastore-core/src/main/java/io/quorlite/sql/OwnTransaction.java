@@ -16,8 +16,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client's transaction on the writer of the member that leads. What it changed is kept, so that it can run again: on the
- * other members, and here where everything was rolled back. Not thread-safe.
+ * A client's transaction on the leader's write connection. It records its writing statements, so that followers can
+ * apply them and the leader can replay them after a rollback of the commit group. Not thread-safe.
  */
 final class OwnTransaction implements Transcript.Answering {
     static final int STATEMENTS_MAX = 100_000;
@@ -31,7 +31,7 @@ final class OwnTransaction implements Transcript.Answering {
     private final OwnRound round;
     private final long seed;
     private final List<SqlStatement> kept = new ArrayList<>();
-    private final Set<String> texts = new HashSet<>(); // of those: the log has each once
+    private final Set<String> texts = new HashSet<>(); // distinct SQL strings; the log entry stores each once
     private TransactionRun run;
     private long hash;
     private Memory memory;
@@ -55,22 +55,24 @@ final class OwnTransaction implements Transcript.Answering {
         return writer.traits(sql);
     }
 
-    /** What the session's next statement begins with. */
+    /** Returns the values of {@code last_insert_rowid()} and {@code changes()} for the session's next statement. */
     Memory memory() {
         return memory;
     }
 
-    /** Whether a constraint ended it, as {@code OR ROLLBACK} asks for: nothing of it is left. */
+    /** Returns whether a constraint with {@code OR ROLLBACK} has rolled back this transaction. */
     boolean isOver() {
         return over;
     }
 
-    /** Whether there is anything that the other members are to do. */
+    /** Returns whether the transaction has changes to replicate. */
     boolean hasChanged() {
         return changed;
     }
 
-    /** Whether statements may mean something else once it is undone. */
+    /**
+     * Returns whether the transaction may have changed the schema, so that a rollback invalidates cached statements.
+     */
     boolean hasChangedSchema() {
         return changedSchema;
     }
@@ -84,17 +86,17 @@ final class OwnTransaction implements Transcript.Answering {
         return new SqlTransaction(seed, kept);
     }
 
-    /** About what it takes in the log. */
+    /** Returns the approximate size of the transaction in the log entry. */
     long bytes() {
         return bytes;
     }
 
-    /** Of all results up to its last. */
+    /** Returns the running hash of all results up to and including this transaction's last statement. */
     long hash() {
         return hash;
     }
 
-    /** Everything was rolled back, or its savepoint was: does again what is kept. */
+    /** Replays the recorded statements after the commit group, or this transaction's savepoint, was rolled back. */
     void again() throws SQLException {
         run = TransactionRun.begin(writer, round.hash(), seed, round.timeMillis(), kept);
         round.requireSame(run.hash(), hash);
@@ -105,15 +107,15 @@ final class OwnTransaction implements Transcript.Answering {
     }
 
     /**
-     * Runs a statement; one that changes something is kept.
+     * Runs a statement, and records it for replication if it writes.
      *
-     * @throws SqlFailure if it failed, and the transaction goes on without it, unless it {@link #isOver}
+     * @throws SqlFailure if the statement fails; the transaction continues without it unless {@link #isOver} is true
      */
     @Override
     public SqlResult execute(StatementTraits traits, List<SqlValue> parameters, long nowMillis, int ordinal)
             throws SqlFailure {
         if (over) {
-            throw SqlFailure.ended(); // it has no savepoint any more: what ran now would stay
+            throw SqlFailure.ended(); // its savepoint is gone, so a statement could not be rolled back
         }
         if (traits.role() == Role.ANALYZE_ALL) {
             return analyzeAll(nowMillis, ordinal);
@@ -137,7 +139,8 @@ final class OwnTransaction implements Transcript.Answering {
     private SqlFailure undone(SqliteError error) {
         SqlFailure limit = writer.limits().explain(error);
         round.repeat();
-        // If the group is unwanted, no statement may follow: after a rollback by SQLite it would be committed.
+        // If the group is being discarded, no statement may follow: after a rollback by SQLite it would be
+        // autocommitted.
         if (limit != null && !writer.isUnwanted()) {
             return limit;
         }
@@ -207,7 +210,7 @@ final class OwnTransaction implements Transcript.Answering {
                     SqlFailure.Kind.ALONE, "constraints that wait for the commit take a round of their own");
         }
         if (traits.rowid() == Rowid.DEPENDS) {
-            writer.recall(memory); // here alone: the others are not asked what it says afterwards
+            writer.recall(memory); // only on the leader: followers never read the resulting rowid
         }
         long delayMillis = nowMillis - round.timeMillis();
         Memory recalled = traits.asksSession() ? memory : null;
@@ -238,7 +241,7 @@ final class OwnTransaction implements Transcript.Answering {
         return new SqlResult(answers.rows(), ended.changes(), memory.lastRowid());
     }
 
-    /** What a statement adds to what the log has of the transaction. */
+    /** Returns how many bytes a statement adds to the log entry. Throws if the transaction would exceed its limits. */
     private long cost(SqlStatement statement) throws SqlFailure {
         long cost =
                 statement.bytes() + (texts.contains(statement.text()) ? 0 : SqlStatement.textBytes(statement.text()));
@@ -267,11 +270,13 @@ final class OwnTransaction implements Transcript.Answering {
         return new Memory(sameRowid ? memory.lastRowid() : writer.lastRowid(), ended.changes());
     }
 
-    /** Undoes the statement that ran last where its effect is none that can be kept. */
+    /**
+     * Rolls back and rejects the last statement if it inserted the largest possible rowid or its result is too large.
+     */
     private void refuse(Answers.Kept answers, Memory after) throws SQLException, SqlFailure {
         boolean lastOfAll = after.lastRowid() == Long.MAX_VALUE && memory.lastRowid() != Long.MAX_VALUE;
         if (lastOfAll || answers.isTooLarge()) {
-            round.repeat(); // all of it: a savepoint does not bring back whether constraints are deferred
+            round.repeat(); // the whole group: ROLLBACK TO does not restore whether constraints are deferred
             throw lastOfAll
                     ? SqlFailure.refused("a row with the largest rowid there is would have those after it drawn by lot")
                     : Answers.Kept.tooLarge();
@@ -285,7 +290,7 @@ final class OwnTransaction implements Transcript.Answering {
         texts.add(statement.text());
         wroteVirtualTable |= traits.writesVirtualTable();
         changed |= traits.role() == Role.WRITE && (error == null || traits.mayFailHalfway());
-        if (traits.changesSchema() || traits.role() == Role.SAVEPOINT) { // which may have undone such a change
+        if (traits.changesSchema() || traits.role() == Role.SAVEPOINT) { // ROLLBACK TO may have undone a schema change
             writer.schemaChanged();
             changedSchema = true;
         }

@@ -4,31 +4,34 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * How far the log has come for all databases, as a level to wait for: whatever it has up to there was given to them. The log moves it
- * with each batch of keys, too, so that this costs next to nothing where nobody waits. Thread-safe.
+ * The log index up to which all entries have been dispatched to the SQL databases. Threads can wait for it to advance.
+ * Every batch of key-value entries advances it too, so an update takes no lock unless a thread is waiting. Thread-safe.
  */
 final class PassedIndex {
     private volatile long index;
-    private volatile int waiting; // changes under the lock of this
+    private volatile int waiting; // number of waiting threads; written under the lock of this
 
     long get() {
         return index;
     }
 
-    /** The log has come to {@code reached}, which is less than before only where it begins again. */
+    /** Sets the index. It decreases only when the log is replayed from an earlier entry. */
     void set(long reached) {
         index = reached;
-        if (waiting > 0) { // whoever comes behind this looks at the index first
+        if (waiting > 0) { // a later waiter checks the index before it blocks
             wake();
         }
     }
 
-    /** Has those who wait look whether they still want to. */
+    /** Wakes all waiting threads so that they recheck their conditions. */
     synchronized void wake() {
         notifyAll();
     }
 
-    /** Returns when the log has come to {@code wanted}, {@code over} says so and was woken, or {@code endNanos} has come. */
+    /**
+     * Waits until the index reaches {@code wanted}, the deadline {@code endNanos} passes, or {@code over} is true after
+     * a {@link #wake}.
+     */
     void await(long wanted, BooleanSupplier over, long endNanos) throws InterruptedException {
         if (index >= wanted) {
             return;

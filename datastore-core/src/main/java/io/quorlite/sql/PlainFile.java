@@ -10,15 +10,15 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A copy of a database as an ordinary file of SQLite's, without what only members need. */
+/** Converts a copy of a database into an ordinary SQLite file, without replication metadata. */
 final class PlainFile {
     private PlainFile() {}
 
-    /** Takes out what is the cluster's, in place. */
+    /** Drops the internal tables from the file, in place. */
     static void makeOf(Path copy) {
         try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + copy);
                 Statement statement = connection.createStatement()) {
-            statement.execute("PRAGMA journal_mode = DELETE"); // nothing stays beside it
+            statement.execute("PRAGMA journal_mode = DELETE"); // leaves no -wal or -shm file
             List<String> own = new ArrayList<>();
             try (ResultSet tables = statement.executeQuery(
                     "SELECT name FROM sqlite_schema WHERE type = 'table' AND substr(name, 1, 9) = '" + RoundTable.NAME

@@ -10,25 +10,28 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection to an empty database in memory, where SQLite's functions are its own: it is asked what they say. Not
+ * A connection to an empty in-memory database, used to evaluate SQLite's built-in functions without our overrides. Not
  * thread-safe.
  */
 final class PlainSqlite implements AutoCloseable {
     private final Connection connection;
-    /** As many as there are questions in this package: a function's name and its number of arguments, which SQLite bounds. */
+    /**
+     * Prepared statements by SQL string. The map is bounded: there is one for each function and argument count, which
+     * SQLite limits.
+     */
     private final Map<String, PreparedStatement> questions = new HashMap<>();
 
     PlainSqlite() throws SQLException {
         connection = DriverManager.getConnection("jdbc:sqlite::memory:");
     }
 
-    /** What {@code function} says to these arguments. */
+    /** Returns the result of the built-in {@code function} for these arguments. */
     @Nullable Object call(String function, @Nullable Object... arguments) throws SQLException {
         String marks = "?,".repeat(arguments.length);
         return ask("SELECT " + function + "(" + marks.substring(0, Math.max(0, marks.length() - 1)) + ")", arguments);
     }
 
-    /** The only value that a query answers. */
+    /** Runs a query and returns its single value. */
     @Nullable Object ask(String query, @Nullable Object... parameters) throws SQLException {
         PreparedStatement statement = questions.get(query);
         if (statement == null) {

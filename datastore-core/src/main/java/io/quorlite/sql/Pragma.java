@@ -8,21 +8,22 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@code PRAGMA} statement. SQLite runs many while it prepares them, so they go by their names, before SQLite sees them.
+ * A parsed {@code PRAGMA} statement. SQLite executes many pragmas while preparing them, so they are classified by name
+ * before SQLite sees them.
  *
- * @param name in lower case
- * @param argument without quotes; null for none
+ * @param name the name in lower case
+ * @param argument the argument without quotes; null if there is none
  */
 record Pragma(String name, @Nullable String argument) {
-    /** What becomes of it. */
+    /** How a pragma is handled. */
     enum Use {
-        /** A query on any connection. */
+        /** Runs as a query on any connection. */
         READ,
-        /** A change of the database, which all members make. */
+        /** Changes the database, and is replicated. */
         WRITE,
-        /** Asks for a setting that all databases have, or that there is nothing to wait for: nothing to do. */
+        /** Is accepted and ignored: it only tunes performance or lock waits. */
         NOTHING,
-        /** Asks for a setting; nothing to do where it is so already, and else refused. */
+        /** Assigns a fixed setting. It is ignored if it would change nothing, and otherwise rejected. */
         SETTING
     }
 
@@ -54,7 +55,10 @@ record Pragma(String name, @Nullable String argument) {
 
     private static final Set<String> WRITES = Set.of("application_id", "defer_foreign_keys", "user_version");
 
-    /** Nobody here waits for a lock; speed is each member's affair; statistics are asked for by ANALYZE. */
+    /**
+     * Pragmas whose assignments are ignored: clients never wait for SQLite's locks, each member does its own tuning,
+     * and ANALYZE gathers statistics.
+     */
     private static final Set<String> NOTHINGS = Set.of(
             "analysis_limit",
             "busy_timeout",
@@ -70,7 +74,7 @@ record Pragma(String name, @Nullable String argument) {
             "threads",
             "wal_autocheckpoint");
 
-    /** Those that change what statements do or how they are planned: the same on each member. */
+    /** Settings that affect the results or plans of statements, and so must be the same on every member. */
     private static final Set<String> SETTINGS = Set.of(
             "auto_vacuum",
             "automatic_index",
@@ -89,11 +93,14 @@ record Pragma(String name, @Nullable String argument) {
             "trusted_schema",
             "writable_schema");
 
-    /** Where SQLite leaves an existing database as it is, or where it makes no difference: what is acknowledged is in the log. */
+    /**
+     * Settings for which any value is accepted and ignored: SQLite ignores them for an existing database, or the Raft
+     * log makes them irrelevant.
+     */
     private static final Set<String> LEFT =
             Set.of("auto_vacuum", "encoding", "journal_mode", "locking_mode", "page_size", "synchronous");
 
-    /** What SQLite takes for a number that it answers itself. */
+    /** Keyword arguments, mapped to the numbers that SQLite reports for them. */
     private static final Map<String, String> NUMBERS = Map.ofEntries(
             Map.entry("on", "1"),
             Map.entry("true", "1"),
@@ -114,7 +121,7 @@ record Pragma(String name, @Nullable String argument) {
         return tokens.next() && tokens.word().equals("PRAGMA");
     }
 
-    /** Null where {@code sql} is another statement. */
+    /** Parses {@code sql}, or returns null if it is not a {@code PRAGMA}. */
     static @Nullable Pragma of(String sql) {
         if (!isOne(sql)) {
             return null;
@@ -124,7 +131,7 @@ record Pragma(String name, @Nullable String argument) {
         if (name >= tokens.size()) {
             return new Pragma("", null);
         }
-        int argument = name + 2; // behind "=" or "("
+        int argument = name + 2; // after "=" or "("
         boolean signed = argument < tokens.size() && "+-".contains(tokens.get(argument));
         String sign = signed && tokens.get(argument).equals("-") ? "-" : "";
         int value = signed ? argument + 1 : argument;
@@ -133,7 +140,11 @@ record Pragma(String name, @Nullable String argument) {
                 value < tokens.size() ? sign + SqlTokens.unquoted(tokens.get(value)) : null);
     }
 
-    /** @throws SqlFailure if it is not one of those that a replicated database knows */
+    /**
+     * Returns how this pragma is handled.
+     *
+     * @throws SqlFailure if a replicated database does not support it
+     */
     Use use() throws SqlFailure {
         if (NOTHINGS.contains(name)) {
             return argument != null || name.equals("optimize") ? Use.NOTHING : Use.READ;
@@ -153,12 +164,12 @@ record Pragma(String name, @Nullable String argument) {
         throw refusal();
     }
 
-    /** Whether nothing changes, whatever it asks for. */
+    /** Returns whether this pragma is ignored, whatever value it assigns. */
     boolean isLeft() {
         return LEFT.contains(name);
     }
 
-    /** Whether it asks for what {@code current}, SQLite's answer to the same without an argument, says already. */
+    /** Returns whether the argument equals {@code current}, the value that SQLite reports for this setting. */
     boolean asksFor(@Nullable Object current) {
         String wanted = String.valueOf(argument).toLowerCase(Locale.ROOT);
         String is = String.valueOf(current).toLowerCase(Locale.ROOT);

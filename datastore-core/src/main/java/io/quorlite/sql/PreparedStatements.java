@@ -18,12 +18,18 @@ import org.sqlite.core.CoreResultSet;
 import org.sqlite.core.CoreStatement;
 import org.sqlite.core.SafeStmtPtr;
 
-/** The statements that a connection used last: preparing one takes as long as a small one runs. Not thread-safe. */
+/**
+ * An LRU cache of a connection's prepared statements. Preparing a small statement takes as long as running it. Not
+ * thread-safe.
+ */
 final class PreparedStatements {
     private static final int KEPT_MAX = 64;
     private static final int KEPT_LENGTH_MAX = 16 << 10;
 
-    /** The driver asks for the names of the columns with each answer that has none, and nobody asks the driver. */
+    /**
+     * A placeholder that stops sqlite-jdbc from fetching the column names for every result set. Its copy of them is
+     * never used.
+     */
     private static final String[] NAMES_KNOWN = {};
 
     private final Connection connection;
@@ -34,21 +40,21 @@ final class PreparedStatements {
         this.connection = connection;
     }
 
-    /** One that is prepared, and what is known of it. */
+    /** A prepared statement and its cached metadata. */
     private static final class Prepared {
         final String sql;
         final PreparedStatement statement;
         final int parameters;
         final boolean kept;
         private List<Column> columns = List.of();
-        private long schema = Changes.UNKNOWN; // that they are of
-        private @Nullable CoreResultSet answer; // the driver has one for each statement
+        private long schema = Changes.UNKNOWN; // the schema version for which the columns are valid
+        private @Nullable CoreResultSet answer; // sqlite-jdbc reuses one for each statement
 
         Prepared(String sql, PreparedStatement statement) throws SQLException {
             this.sql = sql;
             this.statement = statement;
             this.parameters = statement.getParameterMetaData().getParameterCount();
-            // A PRAGMA may have its effect when it is prepared, and has to have it each time.
+            // A PRAGMA may take effect when it is prepared, so it must be prepared for each execution.
             this.kept = sql.length() <= KEPT_LENGTH_MAX && !Pragma.isOne(sql);
         }
 
@@ -60,7 +66,11 @@ final class PreparedStatements {
             return now != Changes.UNKNOWN && schema == now;
         }
 
-        /** Its rows, when it has begun. */
+        /**
+         * Returns the result set of the statement, which must have been executed.
+         *
+         * @param now the current schema version
+         */
         ResultSet rows(long now) throws SQLException {
             if (answer != null && isKnown(now)) {
                 answer.colsMeta = NAMES_KNOWN;
@@ -70,7 +80,10 @@ final class PreparedStatements {
             return rows;
         }
 
-        /** Of those rows: asking SQLite for them takes longer than finding a row. */
+        /**
+         * Returns the result columns, cached for each schema version: fetching them from SQLite takes longer than
+         * looking up a row.
+         */
         List<Column> columns(ResultSet rows, long now) throws SQLException {
             if (!isKnown(now)) {
                 columns = RowReader.columns(pointer(), rows.getMetaData());
@@ -81,15 +94,15 @@ final class PreparedStatements {
     }
 
     /**
-     * The schema that statements see from now on.
+     * Sets the schema version that statements see from now on.
      *
-     * @param number the same for the same one; or {@link Changes#UNKNOWN}
+     * @param number the version, or {@link Changes#UNKNOWN} to bypass cached column metadata
      */
     void see(long number) {
         schema = number;
     }
 
-    /** Runs one with one set of parameters, to its end. */
+    /** Runs a statement to completion with one set of parameters. */
     void run(String sql, List<SqlValue> parameters, Answers answers) throws SQLException {
         Prepared prepared = take(sql);
         try {
@@ -97,7 +110,7 @@ final class PreparedStatements {
                 read(prepared, answers);
             }
         } catch (SQLException | RuntimeException e) {
-            prepared.statement.close(); // the driver has done so with most that failed
+            prepared.statement.close(); // sqlite-jdbc has already closed it after most errors
             throw e;
         }
         giveBack(prepared);
@@ -110,7 +123,7 @@ final class PreparedStatements {
         return statement.execute();
     }
 
-    /** Begins one whose rows are read as they are wanted; null where it gives none. */
+    /** Starts a statement whose rows are read on demand. Returns null if it has no result set. */
     @Nullable Open open(String sql, List<SqlValue> parameters, LongConsumer charge) throws SQLException {
         Prepared prepared = take(sql);
         try {
@@ -125,7 +138,7 @@ final class PreparedStatements {
         return null;
     }
 
-    /** A statement that has rows to be read. */
+    /** A running statement with rows left to read. */
     final class Open {
         private final Prepared prepared;
         private final ResultSet rows;
@@ -143,12 +156,16 @@ final class PreparedStatements {
             return columns;
         }
 
-        /** Null behind the last. */
+        /** Returns the next row, or null after the last one. */
         @Nullable Object @Nullable [] next() throws SQLException {
             return rows.next() ? reader.row() : null;
         }
 
-        /** @param failed whether SQLite ended it: the driver has closed it then */
+        /**
+         * Closes the result set, and returns the statement to the cache unless it failed.
+         *
+         * @param failed whether SQLite aborted the statement, in which case sqlite-jdbc has closed it
+         */
         void close(boolean failed) throws SQLException {
             rows.close();
             if (failed) {
@@ -170,7 +187,7 @@ final class PreparedStatements {
         }
     }
 
-    /** What a statement wants and gives, without running it. */
+    /** Describes a statement's parameters and columns without running it. */
     Description describe(StatementTraits traits) throws SqlFailure {
         if (traits.role() == StatementTraits.Role.NOTHING || traits.isDoneWhenPrepared()) {
             return new Description(0, List.of());
@@ -185,7 +202,11 @@ final class PreparedStatements {
         }
     }
 
-    /** @throws SqlFailure where {@code values} is not the number of parameters that the statement has */
+    /**
+     * Checks the number of parameter values.
+     *
+     * @throws SqlFailure if it differs from the statement's parameter count
+     */
     void requireParameters(StatementTraits traits, List<SqlValue> values) throws SqlFailure {
         int wanted = traits.isDoneWhenPrepared() ? 0 : parameters(traits.sql());
         if (wanted != values.size()) {
@@ -209,7 +230,7 @@ final class PreparedStatements {
         }
     }
 
-    /** To be given back. */
+    /** Takes a statement out of the cache, or prepares it. The caller must pass it to {@link #giveBack} or close it. */
     private Prepared take(String sql) throws SQLException {
         Prepared prepared = kept.remove(sql);
         return prepared == null ? new Prepared(sql, connection.prepareStatement(sql)) : prepared;
@@ -232,7 +253,7 @@ final class PreparedStatements {
         }
     }
 
-    /** Closes all: who removes a table must not be in the way of a statement that reads it. */
+    /** Closes all cached statements, so that none of them blocks dropping a table. */
     void clear() throws SQLException {
         for (Prepared prepared : kept.values()) {
             prepared.statement.close();

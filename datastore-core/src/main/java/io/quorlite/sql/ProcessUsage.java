@@ -16,18 +16,22 @@ final class ProcessUsage {
     private static final Path PROC = Path.of("/proc");
     private static final ThreadLocal<Task> TASK = ThreadLocal.withInitial(ProcessUsage::findTask);
 
-    /** Counted from the field after the thread's name in {@code stat}. */
+    /** The index of the minor fault count in {@code stat}, counted from the field after the thread's name. */
     private static final int MINOR_FAULTS_FIELD = 7;
 
     private ProcessUsage() {}
 
-    /** A thread of the operating system, by its directory; null if there is none. */
+    /**
+     * An operating system thread.
+     *
+     * @param directory its directory in {@code /proc}; null if there is none
+     */
     record Task(@Nullable Path directory) {
         long writtenBytes() {
             return directory == null ? 0 : field(read(directory.resolve("io")), "wchar:");
         }
 
-        /** Returns how often the thread has touched a page for the first time. */
+        /** Returns the thread's number of minor page faults, which grows as it touches new memory. */
         long pageFaults() {
             String stat = directory == null ? "" : read(directory.resolve("stat"));
             String[] fields = stat.substring(stat.lastIndexOf(')') + 1).trim().split(" ", -1);

@@ -12,23 +12,23 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The program that SQLite makes of a statement, with those of its triggers, as {@code EXPLAIN} lists it. SQLite's own word on
- * what a statement does: no parser of SQL could keep up with it.
+ * The properties of a statement and its triggers, derived from the bytecode that {@code EXPLAIN} lists. The bytecode is
+ * authoritative, whereas an SQL parser of our own could not keep up with SQLite.
  */
 final class Program {
     private static final int MAIN = 0;
     private static final int TEMP = 1;
 
-    /** What a constraint does, in the instructions that check one. */
+    /** The operand value for the conflict resolution {@code FAIL}, in instructions that check a constraint. */
     private static final int FAIL = 3;
 
-    /** The cookie that changes with the schema. */
+    /** The number of the schema version cookie, as an operand of {@code SetCookie}. */
     private static final int SCHEMA_COOKIE = 1;
 
-    /** In the flags of an insertion: {@code last_insert_rowid()} says its row from then on. */
+    /** The {@code Insert} flag for an insertion that sets {@code last_insert_rowid()}. */
     private static final int SETS_ROWID = 0x20;
 
-    /** In the same: it is the second half of an update. */
+    /** The {@code Insert} flag for an insertion that is part of an update. */
     private static final int IS_UPDATE = 0x04;
 
     /** Functions whose result is a number or a short text. */
@@ -80,7 +80,7 @@ final class Program {
 
     private Program() {}
 
-    /** Asks for it; runs nothing. */
+    /** Analyzes a statement with {@code EXPLAIN}, without running it. */
     static Program of(Connection connection, String sql) throws SQLException {
         Program program = new Program();
         try (PreparedStatement explain = connection.prepareStatement("EXPLAIN " + sql);
@@ -104,7 +104,7 @@ final class Program {
                 writes |= p1 == MAIN && p2 > 0;
                 writesTemp |= p1 == TEMP && p2 > 0;
             }
-            case "Init" -> programs++; // the statement's own, then those of triggers
+            case "Init" -> programs++; // the statement's program comes first, then those of its triggers
             case "Insert" -> {
                 setsRowid |= programs == 1 && (p5 & SETS_ROWID) != 0;
                 updatesRows |= programs == 1 && (p5 & IS_UPDATE) != 0;
@@ -128,7 +128,7 @@ final class Program {
                 vacuum = true;
                 vacuumInto = p2 > 0;
             }
-            default -> {} // the many that change nothing, or nothing but rows
+            default -> {} // the other opcodes change nothing, or only rows
         }
     }
 
@@ -173,24 +173,24 @@ final class Program {
         mayFail |= how == FAIL;
     }
 
-    /** "date(1)" is date. */
+    /** Strips the argument count from a function operand: {@code date(1)} becomes {@code date}. */
     private static String name(@Nullable String function) {
         String text = String.valueOf(function);
         int end = text.indexOf('(');
         return end < 0 ? text : text.substring(0, end);
     }
 
-    /** Whether {@code last_insert_rowid()} says a row of this statement's once it has changed one. */
+    /** Returns whether the statement always sets {@code last_insert_rowid()} if it changes a row. */
     boolean setsRowid() {
         return setsRowid && !updatesRows;
     }
 
-    /** Whether that depends on what it finds. */
+    /** Returns whether the statement sets {@code last_insert_rowid()} only for some data, as an upsert does. */
     boolean maySetRowid() {
         return setsRowid && updatesRows || writesVirtual;
     }
 
-    /** Whether it changes the database, rows or schema. */
+    /** Returns whether the statement writes to the main database's rows or schema. */
     boolean writes() {
         return writes;
     }
@@ -220,22 +220,28 @@ final class Program {
         return vacuumInto;
     }
 
-    /** The name in a statement about a savepoint, null in another. */
+    /** Returns the savepoint name, or null if this is not a savepoint statement. */
     @Nullable String savepoint() {
         return savepoint;
     }
 
-    /** What it does with the transaction as a whole; null for nothing. */
+    /**
+     * Returns whether the statement is a {@code BEGIN}, {@code COMMIT} or {@code ROLLBACK}, as a role; null for any
+     * other.
+     */
     StatementTraits.@Nullable Role transactionRole() {
         return ends;
     }
 
-    /** The functions it calls, wherever they are written. */
+    /** Returns whether the statement calls the function, directly or through a trigger, view, index or constraint. */
     boolean calls(String function) {
         return functions.contains(function) || pureFunctions.contains(function);
     }
 
-    /** Whether every call of it is in an index, a check or a generated column, which must be the same tomorrow. */
+    /**
+     * Returns whether the function is called, and only from indexes, checks or generated columns, whose values must not
+     * depend on the time.
+     */
     boolean callsOnlyPure(String function) {
         return pureFunctions.contains(function) && !functions.contains(function);
     }

@@ -4,8 +4,8 @@ import java.util.function.DoubleBinaryOperator;
 import java.util.function.DoubleUnaryOperator;
 
 /**
- * SQLite's transcendental functions to the last bit the same everywhere: SQLite itself asks the host's C library, and
- * libraries differ. Not a number stands for null. Pure.
+ * Implementations of SQLite's transcendental functions that give bit-identical results on every machine. SQLite itself
+ * calls the host's C library, and those differ. NaN represents SQL NULL.
  */
 enum PureMath {
     ACOS(StrictMath::acos),
@@ -32,7 +32,7 @@ enum PureMath {
     TAN(StrictMath::tan),
     TANH(StrictMath::tanh);
 
-    /** Above it the square has lost the one that is added or taken away. */
+    /** The threshold above which adding 1 to the square of a value, or subtracting it, is lost to rounding. */
     private static final double LARGE = 0x1p28;
 
     private static final double LN_2 = StrictMath.log(2);
@@ -58,7 +58,7 @@ enum PureMath {
         return operator.applyAsDouble(x, y);
     }
 
-    /** {@code log(base, x)}. */
+    /** Computes {@code log(base, x)}. */
     static double logarithm(double base, double x) {
         double divisor = ofPositive(base, StrictMath::log);
         return divisor > 0 ? ofPositive(x, StrictMath::log) / divisor : Double.NaN;
@@ -68,7 +68,7 @@ enum PureMath {
         return x > 0 ? logarithm.applyAsDouble(x) : Double.NaN;
     }
 
-    /** Exact for powers of two. */
+    /** Computes the base-2 logarithm, exactly for powers of two. */
     private static double log2(double x) {
         if (x < Double.MIN_NORMAL || Double.isInfinite(x)) {
             return StrictMath.log(x) / LN_2;
@@ -77,7 +77,7 @@ enum PureMath {
         return exponent + StrictMath.log(Math.scalb(x, -exponent)) / LN_2;
     }
 
-    /** C has one to the power of infinity be one. */
+    /** Computes a power as C does: 1 or -1 to an infinite power is 1, not NaN. */
     private static double pow(double x, double y) {
         return Math.abs(x) == 1 && Double.isInfinite(y) ? 1 : StrictMath.pow(x, y);
     }

@@ -1,11 +1,18 @@
 package io.quorlite.sql;
 
-/** Keeps a read waiting until this member has applied what the read must not miss. */
+/** A barrier that blocks a read until this member has applied all entries that the read must see. */
 @FunctionalInterface
 public interface ReadBarrier {
-    /** @throws SqlFailure if that cannot be known: no leader answers */
+    /**
+     * Waits until this member has caught up.
+     *
+     * @throws SqlFailure if the read index is unavailable because no leader responds
+     */
     void await() throws SqlFailure;
 
-    /** What a write has seen is checked when it ends: it only has to be a state that this member may go by. */
+    /**
+     * Waits until this member's replica is usable for a write. It need not be current, because a write's reads are
+     * validated when it ends.
+     */
     default void awaitWritable() throws SqlFailure {}
 }

@@ -28,13 +28,13 @@ final class ResourceWatchdog {
     private static final Logger log = LoggerFactory.getLogger(ResourceWatchdog.class);
     private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-    /** A connection is forgotten after so many intervals without a statement. */
+    /** The number of intervals without a statement after which a connection is no longer watched. */
     private static final int IDLE_INTERVALS = 100;
 
-    /** Temporary files are measured after statements have written so much. */
+    /** Temporary files are measured each time statements have written this many bytes. */
     private static final long SCAN_AFTER_BYTES = 4 << 20;
 
-    /** The pause after measuring them, as a multiple of the time that it took. */
+    /** The pause after measuring temporary files, as a multiple of the time that the measurement took. */
     private static final int SCAN_PAUSE_FACTOR = 4;
 
     /** A thread with fewer page faults in an interval is not the cause of any growth. */
@@ -103,7 +103,7 @@ final class ResourceWatchdog {
         }
     }
 
-    /** Returns whether a connection is left. */
+    /** Stops watching idle connections. Returns whether any connection is still watched. */
     private synchronized boolean forgetIdle() {
         connections.removeIf(StatementLimits::unwatchIfIdle);
         running = !connections.isEmpty();

@@ -1,11 +1,11 @@
 package io.quorlite.sql;
 
 /**
- * What a member got in a round where its leader had got something else.
+ * A mismatch between this member's and the leader's result hashes for a commit group.
  *
- * @param sequence of the round
- * @param term of the entry that had it
- * @param expected the hash of the leader's results
- * @param own that of this member's; 0 where it had none
+ * @param sequence the sequence number of the commit group
+ * @param term the term of its log entry
+ * @param expected the leader's result hash
+ * @param own this member's result hash; 0 if it has none
  */
 public record ResultDifference(long sequence, long term, long expected, long own) {}

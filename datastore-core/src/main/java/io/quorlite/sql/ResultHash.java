@@ -6,8 +6,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A running hash of what statements answered: members that did the same have the same. It finds mistakes and damage, it does
- * not withstand an adversary. Not thread-safe.
+ * A running hash of statement results, which members compare to detect divergence. It detects bugs and corruption, but
+ * is not cryptographic. Not thread-safe.
  */
 final class ResultHash {
     private static final int NULL = 0;
@@ -28,7 +28,7 @@ final class ResultHash {
         return value;
     }
 
-    /** A row of the answer to the statement that runs. */
+    /** Adds a result row of the running statement. */
     void row(@Nullable Object[] values) {
         add(INTEGER, values.length);
         for (Object column : values) {
@@ -36,7 +36,7 @@ final class ResultHash {
         }
     }
 
-    /** A statement, or a commit, ended with this code and so many changed rows. */
+    /** Adds the result code and changed-row count of a finished statement or commit, and updates the hash value. */
     void ended(int resultCode, long changes) {
         add(INTEGER, resultCode);
         add(INTEGER, changes);

@@ -15,23 +15,27 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rounds that wait on the disk, the oldest first. The file has no name as soon as it is open, so that nothing of it outlives the
- * process. Not thread-safe.
+ * A FIFO queue on disk for commit groups that are not yet applied. The file is unlinked as soon as it is open, so it
+ * never outlives the process. Not thread-safe.
  */
 final class RoundFile implements AutoCloseable {
     private static final RequestId NOBODY = new RequestId(0, 0);
 
-    /** Of the round, its memory, its index and its term. */
+    /** The size of a record's header: encoded length, heap size, log index and term. */
     private static final int HEADER_BYTES = Integer.BYTES + 3 * Long.BYTES;
 
     private static final int BYTES_EXPECTED_MAX = 1 << 20;
 
     private final Path file;
-    private @Nullable FileChannel channel; // while there are any
+    private @Nullable FileChannel channel; // open while the queue is not empty
     private long nextAt;
     private long endAt;
 
-    /** @param file where it is for a moment */
+    /**
+     * Creates an empty queue.
+     *
+     * @param file the path under which the file exists briefly before it is unlinked
+     */
     RoundFile(Path file) {
         this.file = file;
     }
@@ -73,7 +77,7 @@ final class RoundFile implements AutoCloseable {
         return known;
     }
 
-    /** The oldest one, which is not here any more. There is one. */
+    /** Removes and returns the oldest commit group. The queue must not be empty. */
     Given next() throws IOException {
         ByteBuffer header = read(HEADER_BYTES);
         int length = header.getInt();
@@ -100,7 +104,7 @@ final class RoundFile implements AutoCloseable {
         return read.flip();
     }
 
-    /** Forgets all of them. */
+    /** Discards all queued commit groups. */
     @Override
     public void close() throws IOException {
         FileChannel known = channel;

@@ -2,13 +2,15 @@ package io.quorlite.sql;
 
 import io.quorlite.command.SqlRound;
 
-/** Takes rounds into the replicated log. */
+/** The interface through which commit groups are proposed to the Raft log. */
 public interface RoundLog {
     /**
-     * Proposes a round; never blocks. If it is committed, it comes back through {@link SqlDatabases#apply}.
+     * Proposes a commit group without blocking. If it is committed, it is delivered to {@link SqlDatabases#apply}.
      *
-     * @param term in which this member led when it made the round; in an entry of another it must do nothing
-     * @param lost to be run when it is certain that it never will be; on any thread, also within this call
+     * @param term the term in which this member built the group; in an entry of any other term the group must have no
+     *     effect
+     * @param lost run once it is certain that the group will never be committed; may run on any thread, even within
+     *     this call
      */
     void propose(SqlRound round, long term, Runnable lost);
 }

@@ -1,12 +1,12 @@
 package io.quorlite.sql;
 
 /**
- * How far a database is; in its file, with what it says.
+ * The applied position of a database, stored in its file in the same transaction as the data.
  *
- * @param sequence of the last round
- * @param hash of all results so far
- * @param appliedIndex of the log entry that had that round
- * @param appliedTerm of that entry
+ * @param sequence the sequence number of the last applied commit group
+ * @param hash the running hash of all results so far
+ * @param appliedIndex the index of that commit group's log entry
+ * @param appliedTerm the term of that entry
  */
 record RoundPosition(long sequence, long hash, long appliedIndex, long appliedTerm) {
     static final RoundPosition START = new RoundPosition(0, 0, 0, 0);

@@ -7,9 +7,9 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 
-/** The table beside the client's that says how far the database is. Its statements close with the connection. */
+/** The internal table that stores a database's applied position. Its prepared statements close with the connection. */
 final class RoundTable {
-    /** Of the table, and the beginning of every name that is the database's own. */
+    /** The table's name, which is also the prefix of all reserved names. */
     static final String NAME = "_quorlite";
 
     private static final int FORMAT = 1;
@@ -40,7 +40,7 @@ final class RoundTable {
         }
     }
 
-    /** In the transaction that is open. */
+    /** Writes the position as part of the open transaction. */
     void write(RoundPosition position) throws SQLException {
         write.setLong(1, position.sequence());
         write.setLong(2, position.hash());

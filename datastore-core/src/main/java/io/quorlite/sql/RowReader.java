@@ -18,22 +18,31 @@ import org.sqlite.core.DB;
 import org.sqlite.core.NativeDB;
 import org.sqlite.core.SafeStmtPtr;
 
-/** Reads rows as SQLite has them: every value in its own storage class. */
+/** Reads result rows, keeping each value in its SQLite storage class. */
 final class RowReader {
     private static final byte[] EMPTY = {};
 
-    /** A longer blob is charged twice, like any text: a response needs another copy of it. */
+    /**
+     * A BLOB above this size is charged twice, as all TEXT values are, because the response needs another copy of it.
+     */
     private static final int LARGE_BLOB_BYTES = 1 << 20;
 
-    /** Returns a value's bytes without copying them. The driver has no public way to ask for a length; null if this method is inaccessible, too. */
+    /**
+     * The sqlite-jdbc method that returns a value's bytes without copying them, needed because there is no public way
+     * to get a value's length. Null if the method is inaccessible.
+     */
     private static final @Nullable MethodHandle NATIVE_BYTES = findNativeBytes();
 
     private final SafeStmtPtr statement;
     private final int columns;
     private final LongConsumer charge;
 
-    /** @param columns how many the statement's rows have
-     * @param charge is called with the bytes of heap that a value needs, before they are allocated; may throw */
+    /**
+     * Creates a reader for a running statement.
+     *
+     * @param columns the number of result columns
+     * @param charge called with the bytes of heap that a value needs, before they are allocated; may throw
+     */
     RowReader(SafeStmtPtr statement, int columns, LongConsumer charge) {
         this.charge = charge;
         this.statement = statement;
@@ -41,9 +50,10 @@ final class RowReader {
     }
 
     /**
-     * The columns of a statement's rows; none where it gives none.
+     * Returns a statement's result columns, or an empty list if it has no result set.
      *
-     * @param constraints null before the statement has run, as the driver knows none then
+     * @param constraints the source of nullability and auto-increment; null before the statement has run, when
+     *     sqlite-jdbc does not know them
      */
     static List<Column> columns(SafeStmtPtr statement, @Nullable ResultSetMetaData constraints) throws SQLException {
         int count = statement.safeRunInt((db, pointer) -> db.column_count(pointer));
@@ -64,7 +74,7 @@ final class RowReader {
         return name == null ? otherwise : name;
     }
 
-    /** The row that the statement stands on. */
+    /** Returns the current row. */
     @Nullable Object[] row() throws SQLException {
         return statement.safeRun(this::row);
     }

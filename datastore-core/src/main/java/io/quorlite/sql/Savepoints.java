@@ -5,16 +5,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** The savepoints of a transaction that began with the first of them, and ends with it. Not thread-safe. */
+/**
+ * The savepoint stack of a transaction that was started by {@code SAVEPOINT}, and so commits when its outermost
+ * savepoint is released. Not thread-safe.
+ */
 final class Savepoints {
     private static final int TOKENS_MAX = 5; // ROLLBACK TRANSACTION TO SAVEPOINT name
 
     private final List<String> names = new ArrayList<>();
 
     /**
-     * A statement about one of them went well.
+     * Records a successful {@code SAVEPOINT}, {@code RELEASE} or {@code ROLLBACK TO}.
      *
-     * @return whether the first one is gone, and so the transaction is to be kept
+     * @return whether the outermost savepoint was released, so that the transaction must commit
      */
     boolean end(String verb, String sql) {
         List<String> tokens = SqlTokens.first(sql, TOKENS_MAX);

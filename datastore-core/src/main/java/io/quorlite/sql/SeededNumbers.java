@@ -1,8 +1,8 @@
 package io.quorlite.sql;
 
 /**
- * SplitMix64 (Steele, Lea, Flood 2014): from one seed the same numbers, on each member and every JDK. Not thread-safe; not
- * for secrets.
+ * The SplitMix64 random number generator (Steele, Lea, Flood 2014). A seed gives the same sequence on every member and
+ * JDK. Not thread-safe, and not cryptographically secure.
  */
 final class SeededNumbers {
     private static final long GOLDEN = 0x9e3779b97f4a7c15L;
@@ -13,12 +13,17 @@ final class SeededNumbers {
         this.state = seed;
     }
 
-    /** Those of one statement: what it draws does not depend on how many numbers those before it drew. */
+    /**
+     * Returns the generator for one replicated statement. Its sequence is independent of how many numbers earlier
+     * statements used.
+     */
     static SeededNumbers ofStatement(long seed, int ordinal) {
         return new SeededNumbers(mixed(seed ^ mixed(ordinal)));
     }
 
-    /** Those of a query in the same transaction, which only its leader runs. */
+    /**
+     * Returns the generator for a query in a transaction. Queries are not replicated, so they use a separate sequence.
+     */
     static SeededNumbers ofQuery(long seed, int ordinal) {
         return ofStatement(~seed, ordinal);
     }
@@ -28,7 +33,7 @@ final class SeededNumbers {
         return mixed(state);
     }
 
-    /** A number that differs in half of its bits when one of {@code value} changes. */
+    /** Mixes the bits of {@code value}, so that flipping one input bit flips about half of the output bits. */
     static long mixed(long value) {
         long z = (value ^ value >>> 30) * 0xbf58476d1ce4e5b9L;
         z = (z ^ z >>> 27) * 0x94d049bb133111ebL;

@@ -21,7 +21,7 @@ final class SessionMemory {
         this.bytesMax = bytesMax;
     }
 
-    /** Returns an account without a limit. */
+    /** Returns an account with no memory limit. */
     static Account unlimited() {
         return new SessionMemory(Long.MAX_VALUE).open();
     }
@@ -50,7 +50,7 @@ final class SessionMemory {
         }
     }
 
-    /** One session's share. Not thread-safe. */
+    /** The memory usage of one session. Not thread-safe. */
     final class Account {
         private long usedBytes;
         private long reservedBytes;

@@ -46,7 +46,10 @@ final class ShadowTables {
         }
     }
 
-    /** Rejects a write to a virtual table if something is attached to a shadow table. Version 0.2 allowed that, and a foreign key may precede its table. */
+    /**
+     * Rejects a write to a virtual table if a trigger, index or foreign key is attached to a shadow table. Version 0.2
+     * allowed such attachments, and a foreign key may be created before its parent table.
+     */
     static void refuseAttachments(Connection connection) throws SQLException, SqlFailure {
         Set<String> names = names(connection);
         for (SchemaObject object : SchemaObject.readAll(connection)) {

@@ -1,9 +1,9 @@
 package io.quorlite.sql;
 
 /**
- * The barrier of a database that may turn out to be damaged, or to differ from the others'.
+ * A read barrier that also rejects writes if this replica is corrupt, diverged or suspended.
  *
- * @param lead keeps a write waiting where its member was elected just now
+ * @param lead blocks a write on a newly elected leader until the database has applied all earlier entries
  */
 record SoundBarrier(Soundness soundness, ReadBarrier barrier, EndableWait.Wait lead) implements ReadBarrier {
     @Override

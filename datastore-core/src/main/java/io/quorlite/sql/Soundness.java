@@ -9,7 +9,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Whether a database on this member is what it should be, or needs another member's copy. Thread-safe. */
+/**
+ * The health of this member's replica of a database: healthy, suspended, out of disk space, or in need of a snapshot.
+ * Thread-safe.
+ */
 final class Soundness implements Consumer<Throwable> {
     private static final Logger log = LoggerFactory.getLogger(Soundness.class);
 
@@ -25,7 +28,9 @@ final class Soundness implements Consumer<Throwable> {
     private volatile boolean lacksRoom;
 
     /**
-     * @param fatal is called with errors of the disk, which stop the member
+     * Creates the state of a healthy replica.
+     *
+     * @param fatal called with disk errors, which stop the member
      * @param stopApplying stops applying log entries to this database
      */
     Soundness(long id, Consumer<Throwable> fatal, Runnable stopApplying) {
@@ -34,7 +39,10 @@ final class Soundness implements Consumer<Throwable> {
         this.fatal = fatal;
     }
 
-    /** An error of the file, on any thread. */
+    /**
+     * Handles an error from any thread. Corruption requires a snapshot, a disk error stops the member, and any other
+     * error suspends the database.
+     */
     @Override
     public void accept(Throwable error) {
         if (error instanceof CorruptDatabaseException) {
@@ -81,7 +89,7 @@ final class Soundness implements Consumer<Throwable> {
         return System.nanoTime() - suspendedNanos >= RETRY_NANOS;
     }
 
-    /** It stays as it is until a copy takes its place. */
+    /** Takes the replica out of service until a snapshot replaces it. */
     void lost(String reason) {
         if (!needsCopy) {
             log.error("the SQL database {} needs a copy of another member's: it {}", Long.toHexString(id), reason);
@@ -93,7 +101,7 @@ final class Soundness implements Consumer<Throwable> {
         return needsCopy;
     }
 
-    /** It stays as it is until the disk has more room. */
+    /** Takes the replica out of service until more disk space is free. */
     void waitForRoom() {
         log.error(
                 "the SQL database {} is not served here until this member's disk has room for what others wrote in it:"

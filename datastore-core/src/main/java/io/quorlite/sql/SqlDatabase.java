@@ -23,28 +23,28 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A replicated database on this member: the log drives it, clients talk to it. Its file is open while somebody needs it. Thread-safe;
- * the log's calls come from one thread, in its order.
+ * This member's replica of one SQL database. It applies log entries and serves clients, and its file is open only while
+ * in use. Thread-safe; the calls that deliver log entries must come from one thread, in log order.
  */
 public final class SqlDatabase implements AutoCloseable {
-    /** So long a file stays open that nobody uses. */
+    /** The idle time after which the file is closed. */
     static final long IDLE_NANOS_MAX = TimeUnit.MINUTES.toNanos(5);
 
-    /** So much more has to be free before something is tried again that there was no room for. */
+    /** The additional disk space that must become free before an entry that did not fit is retried. */
     private static final long MORE_ROOM_BYTES = 16 << 20;
 
     /**
-     * What a database needs of the store around it.
+     * The services and settings that a database needs from the enclosing datastore.
      *
-     * @param log takes its rounds
-     * @param outcomeNanosMax how long a client waits for the log before its outcome is unknown
-     * @param statementNanosMax how long a statement of a client that writes may run
+     * @param log proposes commit groups to the Raft log
+     * @param outcomeNanosMax how long a client waits for replication before the outcome is reported as unknown
+     * @param statementNanosMax the timeout of a client's statement in a write transaction
      * @param millis the wall clock
-     * @param seeds numbers that do not come twice on any member
-     * @param refusal of changes; null where they are taken
-     * @param threads run what takes long, two tasks of each database at most at the same time
-     * @param fatal is called with an error of the disk, after which the member must stop
-     * @param room for what the log brings
+     * @param seeds supplies random seeds that do not repeat on any member
+     * @param refusal supplies the reason why writes are currently rejected, or null if they are accepted
+     * @param threads runs slow tasks, at most two at a time for each database
+     * @param fatal called with a disk error, after which the member must stop
+     * @param room the disk space available for applying log entries
      */
     public record Surroundings(
             RoundLog log,
@@ -56,7 +56,7 @@ public final class SqlDatabase implements AutoCloseable {
             Executor threads,
             Consumer<Throwable> fatal,
             LogRoom room) {
-        /** On a disk that is never full. */
+        /** Creates an environment with unlimited disk space. */
         public Surroundings(
                 RoundLog log,
                 long outcomeNanosMax,
@@ -81,24 +81,26 @@ public final class SqlDatabase implements AutoCloseable {
     private volatile @Nullable ResultDifference difference;
     private volatile boolean overruling;
     private volatile long servingFrom;
-    private volatile long wantedBytes; // where it lacks room
+    private volatile long wantedBytes; // the free space at which a paused database is retried
     private volatile long committedBytes;
 
     // guarded by this
     private @Nullable OpenDatabase open;
-    private RoundPosition position = RoundPosition.START; // at least, while it is not open
+    private RoundPosition position = RoundPosition.START; // a lower bound while the file is closed
     private final LeadingTerm leadingTerm = new LeadingTerm();
     private int uses;
-    private int persisting; // of those
-    private @Nullable RoundPosition durable; // null where nobody knows
+    private int persisting; // the uses that are calls of persist()
+    private @Nullable RoundPosition durable; // the last synced position; null if unknown
     private long usedNanos;
-    private volatile boolean closed; // written under it
+    private volatile boolean closed; // written under the lock
 
     /**
-     * @param file is made when it is needed
-     * @param id of the database in the cluster
-     * @param passed how far the log has come; all of it that is for this database was given to {@link #apply}
-     * @param quota of this one and others
+     * Creates the replica without opening its file.
+     *
+     * @param file the database file, which is created on first use
+     * @param id the cluster-wide database id
+     * @param passed the log index up to which all of this database's entries have been passed to {@link #apply}
+     * @param quota the size quota shared by all databases
      */
     SqlDatabase(Path file, long id, PassedIndex passed, Surroundings surroundings, SqlQuota quota) {
         this.file = file;
@@ -113,23 +115,23 @@ public final class SqlDatabase implements AutoCloseable {
                 () -> soundness.needsCopy() ? surroundings.room().freeBytes() : 0);
     }
 
-    /** Whether nobody is served here any more: it was dropped, or this member stops. */
+    /** Returns whether the database is closed, for example because it was dropped or the member is stopping. */
     public boolean isClosed() {
         return closed;
     }
 
-    /** In the cluster; that of one that was dropped never comes back. */
+    /** Returns the cluster-wide database id. The id of a dropped database is never reused. */
     public long id() {
         return id;
     }
 
-    /** Finds out how far its file is. Before it is used. */
+    /** Reads the applied position from the file. Must be called before the database is used. */
     synchronized void look() throws IOException {
         if (!DatabaseFiles.exists(file)) {
             return;
         }
         if (Files.exists(DatabaseFiles.sibling(file, "-wal"))) {
-            opened(); // what a killed life wrote there may not be on the disk yet
+            opened(); // a killed process may have left an unsynced WAL
             closeIfIdle(0);
             return;
         }
@@ -139,13 +141,13 @@ public final class SqlDatabase implements AutoCloseable {
                             StoppedDatabase.ask(file, connection -> new RoundTable(connection).read())))
                     .orElse(null);
         } catch (IOException | StorageException e) {
-            found = null; // opening it tells more, and may mend it
+            found = null; // a normal open reports the cause, and may recover the file
         }
-        committedBytes = file.toFile().length(); // none where a copy has yet to take its place
+        committedBytes = file.toFile().length(); // 0 if a snapshot is still waiting to replace the file
         position = found == null ? opened().position() : found;
     }
 
-    /** To be given back: so long its file stays open. */
+    /** Opens the file if necessary, and keeps it open until {@link #giveBack} is called. */
     synchronized OpenDatabase take() {
         OpenDatabase taken = opened();
         uses++;
@@ -187,7 +189,7 @@ public final class SqlDatabase implements AutoCloseable {
         return opened;
     }
 
-    /** Lets its file go where nobody has used it for a while. */
+    /** Closes the file in the background if it has been idle for at least {@code nanos}. */
     void closeIfIdleLater(long nanos) {
         if (isIdle(nanos)) {
             surroundings.threads().execute(() -> closeIfIdle(nanos));
@@ -206,7 +208,7 @@ public final class SqlDatabase implements AutoCloseable {
                 && System.nanoTime() - usedNanos >= nanos;
     }
 
-    /** @param nanos for so long nobody has used it */
+    /** Syncs and closes the file if it has been idle for at least {@code nanos}. */
     synchronized void closeIfIdle(long nanos) {
         OpenDatabase idle = open;
         if (idle == null || !isIdle(nanos)) {
@@ -225,11 +227,12 @@ public final class SqlDatabase implements AutoCloseable {
     }
 
     /**
-     * A client's conversation, as the JDBC driver has it.
+     * Opens a session for the JDBC driver.
      *
-     * @param barrier see {@link #session}
-     * @param elected whether this member leads: a write then waits until the database has come as far
-     * @param timer ends what takes too long, and what a client has forgotten; nothing that it is given blocks
+     * @param barrier the read barrier; see {@link #session}
+     * @param elected whether this member is the leader; if so, a write waits until the database has applied all earlier
+     *     entries
+     * @param timer schedules statement timeouts and idle checks; its tasks never block
      */
     public Session open(ReadBarrier barrier, BooleanSupplier elected, ScheduledExecutorService timer)
             throws SessionException {
@@ -247,7 +250,11 @@ public final class SqlDatabase implements AutoCloseable {
         }
     }
 
-    /** @param barrier is asked before what a read sees is fixed; {@link #awaitApplied} does the rest of its work */
+    /**
+     * Opens an SQL session without the JDBC layer.
+     *
+     * @param barrier awaited before a read takes its snapshot; it should call {@link #awaitApplied} with the read index
+     */
     synchronized SqlSession session(ReadBarrier barrier) {
         return session(opened(), barrier, () -> false);
     }
@@ -267,17 +274,23 @@ public final class SqlDatabase implements AutoCloseable {
         return sessions;
     }
 
-    /** How far it is at least: exactly, while it is open, and after {@link #look}. */
+    /**
+     * Returns the applied position. It is exact while the file is open and after {@link #look}, and otherwise a lower
+     * bound.
+     */
     synchronized RoundPosition position() {
         return open == null ? position : open.position();
     }
 
-    /** Serves nobody before the log has come to {@code index}. */
+    /** Makes reads wait until the entries up to {@code index} are applied. */
     void serveFrom(long index) {
         servingFrom = index;
     }
 
-    /** The log has come to {@code index}, by which there were {@code rounds}. Where some are missing they will not come any more. */
+    /**
+     * Schedules a check that {@code rounds} commit groups have been applied by log index {@code index}. If some are
+     * missing, the log no longer has them, and the database needs a snapshot.
+     */
     void require(long rounds, long index) {
         queue.add(index, 0, () -> {
             long had = position().sequence();
@@ -293,9 +306,10 @@ public final class SqlDatabase implements AutoCloseable {
     }
 
     /**
-     * Waits until this database has all that the log had at {@code index}, which this member has come to.
+     * Waits until this database has applied the entries up to {@code index}, which the member must already have
+     * reached.
      *
-     * @throws SqlFailure if it cannot be served here
+     * @throws SqlFailure if the wait times out, or this member cannot serve the database
      */
     public void awaitApplied(long index) throws SqlFailure {
         queue.await(index, surroundings.statementNanosMax() + surroundings.outcomeNanosMax());
@@ -303,16 +317,16 @@ public final class SqlDatabase implements AutoCloseable {
     }
 
     /**
-     * The log has a round for this database. Does it when its turn comes; waits only where too much does.
+     * Queues a committed commit group to be applied. Blocks only if the apply queue is full.
      *
-     * @param bytes of the round
+     * @param bytes the approximate heap size of the group
      */
     void apply(SqlRound round, long bytes, long index, long term) {
         undone.add(new UndoneRounds.Given(round, bytes, index, term));
         queue.add(index, bytes, () -> meet(round, index, term));
     }
 
-    /** What it was given and has not done, for whoever takes its place. */
+    /** Returns the commit groups that were received but not applied, for the instance that replaces this one. */
     UndoneRounds undone() {
         return undone;
     }
@@ -326,7 +340,8 @@ public final class SqlDatabase implements AutoCloseable {
             if (round.sequence() > next) {
                 lost("lacks the rounds between " + had.sequence() + " and " + round.sequence());
             } else if (round.sequence() == next && round.baseHash() != had.hash()) {
-                lost("differs: the leader made round " + next + " on other rows"); // a late one has an older number
+                // a stale group would have a lower sequence number
+                lost("differs: the leader made round " + next + " on other rows");
             } else if (soundness.needsCopy()) {
                 queue.stop();
             } else {
@@ -340,7 +355,7 @@ public final class SqlDatabase implements AutoCloseable {
                 undone.done();
             }
         } catch (SqlReplica.EndedException e) {
-            queue.stop(); // which it is by now
+            queue.stop(); // already stopped by the close
         } catch (SqlReplica.RoomlessException e) {
             wantedBytes = freeBytes + MORE_ROOM_BYTES;
             soundness.waitForRoom();
@@ -353,7 +368,10 @@ public final class SqlDatabase implements AutoCloseable {
         }
     }
 
-    /** Whether it has something else than the leader's, or less: it serves nobody, and has to be replaced by a copy. */
+    /**
+     * Returns whether this replica is corrupt, incomplete or diverged. It then serves no client until a snapshot
+     * replaces it.
+     */
     public boolean needsCopy() {
         return soundness.needsCopy();
     }
@@ -370,47 +388,55 @@ public final class SqlDatabase implements AutoCloseable {
                 : surroundings.room().freeBytes() >= wantedBytes;
     }
 
-    /** Whether it keeps all that it was given meanwhile: else only a copy, or the log from its beginning, has that. */
+    /**
+     * Returns whether all unapplied commit groups are still buffered. If not, recovery needs a snapshot or a replay of
+     * the log.
+     */
     public boolean keepsUndone() {
         return undone.letGoIndex() == 0;
     }
 
-    /** Where its file is kept as it was, if it was damaged. */
+    /** Returns the path at which the database file is kept if it was found corrupt. */
     public Path damagedFile() {
         return OpenDatabase.damaged(file);
     }
 
-    /** What it last got where its leader had got something else; null for nothing. */
+    /** Returns the latest mismatch between this member's and the leader's results, or null if there was none. */
     public @Nullable ResultDifference difference() {
         return difference;
     }
 
-    /** Most members got something else than this one in a round that all have. */
+    /**
+     * Marks this replica as diverged: the majority had different results for the commit group with sequence number
+     * {@code round}.
+     */
     public void outvoted(long round) {
         lost("had other results in round " + round + " than most members");
     }
 
-    /** How many rounds it has had, at least. */
+    /** Returns a lower bound of the number of applied commit groups. */
     public long rounds() {
         return position().sequence();
     }
 
     /**
-     * Before it is used: goes on with what another object for the same file has found.
+     * Makes this instance ignore the result hashes of a leader that the majority contradicted. Must be called before
+     * the database is used.
      *
-     * @param found a difference, in which most members had the same as this one; null for none
+     * @param found the mismatch, found by the previous instance, in which the majority agreed with this member; null if
+     *     there is none
      */
     void overrule(@Nullable ResultDifference found) {
         difference = found;
         overruling = found != null;
     }
 
-    /** Somebody found its file damaged: only another member's copy mends that. */
+    /** Reports that the file is corrupt, so that it needs a snapshot from another member. */
     public void damaged(CorruptDatabaseException damage) {
         soundness.accept(damage);
     }
 
-    /** This member leads in {@code term}, and this database has done all that came before. */
+    /** Starts accepting writes in {@code term}. The database must have applied all earlier entries. */
     synchronized void lead(long term) {
         if (open != null) {
             open.turns().open(term);
@@ -425,7 +451,10 @@ public final class SqlDatabase implements AutoCloseable {
         }
     }
 
-    /** This member leads in {@code term}, and its log has all that came before. */
+    /**
+     * Reports that this member is the leader in {@code term}. Writes are accepted once the entries queued so far are
+     * applied.
+     */
     void leadershipGained(long term) {
         queue.addBehind(() -> lead(term));
     }
@@ -434,26 +463,29 @@ public final class SqlDatabase implements AutoCloseable {
         queue.addBehind(this::follow);
     }
 
-    /** Waits until everything up to {@code index} is done, or cannot be. Returns false where {@code endNanos} came first. */
+    /**
+     * Waits until the entries up to {@code index} are applied, or applying has stopped. Returns false if the deadline
+     * {@code endNanos} passes first.
+     */
     boolean awaitDone(long index, long endNanos) {
         return queue.awaitDone(index, endNanos);
     }
 
-    /** Up to which index of the log nothing is left to do. */
+    /** Returns the log index up to which all entries are applied. */
     long done() {
         return queue.done();
     }
 
     /**
-     * Makes durable what is applied. Any thread, while writes go on.
+     * Makes all applied changes durable. May be called from any thread, concurrently with writes.
      *
-     * @return the index up to which the log is not needed for this database
+     * @return the log index up to which this database no longer needs the log
      */
     long persist() throws IOException {
         long done = queue.done();
         OpenDatabase persisted;
         synchronized (this) {
-            persisted = open; // what is not open is durable
+            persisted = open; // a closed file is already durable
             persisting += persisted == null ? 0 : 1;
             uses += persisted == null ? 0 : 1;
         }
@@ -465,10 +497,10 @@ public final class SqlDatabase implements AutoCloseable {
                     durable(reached);
                 }
             } catch (CorruptDatabaseException e) {
-                damaged(e); // which is no damage of the keys, whose log asks
+                damaged(e); // not rethrown: the caller would blame the key-value store
             } finally {
                 synchronized (this) {
-                    uses--; // which is no use that keeps it open
+                    uses--; // not giveBack(): this must not reset the idle timer
                     persisting--;
                     notifyAll();
                 }
@@ -485,7 +517,7 @@ public final class SqlDatabase implements AutoCloseable {
         durable = reached;
     }
 
-    /** Writes a consistent copy to {@code target}, which does not exist, while writes go on. */
+    /** Writes a consistent copy to {@code target}, which must not exist. Does not block writes. */
     public void copyTo(Path target) throws IOException {
         OpenDatabase copied = take();
         try {
@@ -495,7 +527,10 @@ public final class SqlDatabase implements AutoCloseable {
         }
     }
 
-    /** Writes an ordinary file of SQLite's with all that clients have here, while writes go on. It does not exist before. */
+    /**
+     * Exports the database, without internal tables, as an ordinary SQLite file at {@code target}, which must not
+     * exist. Does not block writes.
+     */
     public void exportTo(Path target) throws IOException {
         copyTo(target);
         boolean done = false;
@@ -509,28 +544,33 @@ public final class SqlDatabase implements AutoCloseable {
         }
     }
 
-    /** What its file takes, and what is yet to be moved there; 0 where it has none. Any thread. */
+    /**
+     * Returns the total size of the database file and its WAL, or 0 if there is no file. May be called from any thread.
+     */
     public long bytes() {
         return file.toFile().length()
                 + DatabaseFiles.sibling(file, "-wal").toFile().length();
     }
 
-    /** How long its file is once all that is committed was moved there. Any thread; asks no disk. */
+    /**
+     * Returns the size that the file has once all committed pages are checkpointed. Does no I/O; may be called from any
+     * thread.
+     */
     long committedBytes() {
         return committedBytes;
     }
 
-    /** The member is closing: the log waits no more for room here. */
+    /** Stops blocking the Raft apply thread on a full apply queue, because the member is shutting down. */
     void leave() {
         queue.leave();
     }
 
-    /** Nothing is done any more behind what is under way. */
+    /** Stops applying entries after the current one. */
     void stop() {
         queue.stop();
     }
 
-    /** The same as {@link #close} after an error of the disk: nothing more is written to it. */
+    /** Closes the database after a disk error, without writing to its file again. */
     void abandon() {
         OpenDatabase ended = end();
         if (ended != null) {
@@ -539,14 +579,17 @@ public final class SqlDatabase implements AutoCloseable {
         undone.close();
     }
 
-    /** Ends what clients do here; a file may take the place of this one's when it returns. */
+    /** Ends all sessions and closes the database. Its file may be replaced after this method returns. */
     @Override
     public void close() {
         makeRoom();
         undone.close();
     }
 
-    /** The same, and keeps what it has not done, and what still comes, for whoever takes its place. */
+    /**
+     * Closes the database, but keeps buffering unapplied and newly arriving commit groups for the instance that
+     * replaces it.
+     */
     void makeRoom() {
         OpenDatabase ended = end();
         if (ended != null) {
@@ -569,7 +612,7 @@ public final class SqlDatabase implements AutoCloseable {
             open = null;
         }
         if (ended != null) {
-            ended.turns().retire(); // nobody waits for the log any more
+            ended.turns().retire(); // wakes the clients that wait for replication
         }
         sessions.close();
         if (ended != null) {

@@ -23,36 +23,50 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The SQL databases of this member, a file each. Which there are the log says, and so does what happens to them: its calls come from
- * one thread, in its order. Others may look up a database, {@link #persist} and {@link #stop}.
+ * All SQL databases of this member, one file each. The Raft log determines which databases exist and what they contain;
+ * the calls that deliver it must come from one thread, in log order. Other threads may look up a database,
+ * {@link #persist} and {@link #stop}.
  */
 public final class SqlDatabases implements AutoCloseable {
-    /** What a round takes in the log at most: nearly full, it gets a last transaction. */
+    /** The maximum size of a commit group in the log: an almost full group plus one transaction of maximum size. */
     public static final int ROUND_BYTES_MAX = (int) (OwnRound.BYTES_MAX + OwnTransaction.BYTES_MAX);
 
     private static final Logger log = LoggerFactory.getLogger(SqlDatabases.class);
 
-    /** A database's own, and what goes with it; not what is left of a damaged one. */
+    /** Matches a database file and its companion files, but not a corrupt file that was set aside. */
     private static final Pattern FILE = Pattern.compile("([0-9a-f]{1,16})\\.db(?!\\.damaged).*");
 
-    /** The end of a name: not yet in a database's place, whose own files are opened and closed meanwhile. */
+    /**
+     * The suffix of a snapshot that is still being staged. It has its own name because the database's files are opened
+     * and closed meanwhile.
+     */
     private static final String COPY = ".copy";
 
-    /** Of dropped databases; an only member has nothing else of them. */
+    /**
+     * The number of corrupt files of dropped databases that are kept. A single-node cluster has no other copy of them.
+     */
     private static final int DAMAGED_MAX = 3;
 
-    /** So many files may stay open that nobody uses; where there are more, each goes after a moment. */
+    /**
+     * The number of open files above which idle ones are closed after one second instead of the normal idle timeout.
+     */
     private static final int OPEN_KEPT = 100;
 
     private static final long CROWDED_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** How soon who waits for statements sees that the member is about to close. */
+    /** The interval at which {@link #awaitDone} checks whether the member is shutting down. */
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    /** A database that takes another's place is given so much while the log waits, and all else before. */
+    /**
+     * The most backlog that a replacement database receives while the Raft apply thread is blocked. The rest is
+     * transferred beforehand.
+     */
     private static final long AT_ONCE_BYTES = 4 << 20;
 
-    /** So many times what there was at first: one that does not come near the log by then has it wait, as any that is slower. */
+    /**
+     * The limit of that earlier transfer, as a multiple of the initial backlog. A replacement that has not caught up by
+     * then blocks the Raft apply thread, like any slow database.
+     */
     private static final long AHEAD_TIMES = 4;
 
     private final Path directory;
@@ -63,47 +77,50 @@ public final class SqlDatabases implements AutoCloseable {
     private final SqlQuota quota = new SqlQuota(databases.values());
     private volatile boolean stopped;
     private volatile boolean closing;
-    private volatile @Nullable SqlDatabase renewing; // not among the others yet
-    private long leadingTerm; // 0 where this member does not lead
+    private volatile @Nullable SqlDatabase renewing; // a replacement that is not in the map yet
+    private long leadingTerm; // 0 unless this member is the leader
 
-    /** @param directory is made with the first database */
+    /**
+     * Creates an empty set of databases.
+     *
+     * @param directory the directory for their files, which is created with the first database
+     */
     public SqlDatabases(Path directory, Surroundings surroundings) {
         this.directory = directory;
         this.surroundings = surroundings;
         this.dropped = new DroppedDatabases(surroundings.threads());
     }
 
-    /** Null where there is none with that id. */
+    /** Returns the database with this id, or null if there is none. */
     public @Nullable SqlDatabase get(long id) {
         return databases.get(id);
     }
 
-    /** How many entries the log has come to that a database has yet to do. Any thread. */
+    /** Returns the number of log entries by which a database lags behind this member. May be called from any thread. */
     public long lag(SqlDatabase database) {
         return Math.max(0, passed.get() - database.done());
     }
 
-    /** How much they may take together; there is none at first. */
+    /** Returns the size quota shared by all databases. Initially it is unlimited. */
     public SqlQuota quota() {
         return quota;
     }
 
-    /** How long the files of all databases are together. Any thread. */
+    /** Returns the total size of all database and WAL files. May be called from any thread. */
     public long bytes() {
         return databases.values().stream().mapToLong(SqlDatabase::bytes).sum();
     }
 
     /**
-     * The log begins, or begins again. None serves before it has all its rounds; see {@link #require}. No database is deleted yet: see
-     * {@link #sweep}.
+     * Opens the databases when the log starts or restarts. A database serves no client until it has all its commit
+     * groups; see {@link #require}. Leftover files are not deleted until {@link #sweep}.
      *
-     * @param rounds how many each database has had at {@code index}, by id
-     * @param index of the entry that the member has come to, its SQL databases aside
-     * @return from where on the log has to bring entries again: a database may lack what comes behind; {@code index} where
-     *     nothing is missing
+     * @param rounds the number of commit groups that each database should have applied at {@code index}, by database id
+     * @param index the applied index of the key-value store
+     * @return the index after which the log must be replayed for lagging databases; {@code index} if none is lagging
      */
     public long begin(Map<Long, Long> rounds, long index) throws IOException {
-        delete(file -> file.endsWith(COPY), id -> true); // a crash left it
+        delete(file -> file.endsWith(COPY), id -> true); // left by a crash
         settle(rounds.keySet(), index);
         long complete = index;
         for (Map.Entry<Long, SqlDatabase> each : databases.entrySet()) {
@@ -119,16 +136,17 @@ public final class SqlDatabases implements AutoCloseable {
     }
 
     /**
-     * Everything up to {@code index} was given to {@link #apply} that the log still has. A database that had fewer rounds than
-     * {@code rounds} says needs a copy.
+     * Checks the databases after the log has been replayed up to {@code index}. A database that has applied fewer
+     * commit groups than {@code rounds} lists for it needs a snapshot.
      */
     public void require(Map<Long, Long> rounds, long index) {
         databases.forEach((id, database) -> database.require(rounds.getOrDefault(id, 0L), index));
     }
 
     /**
-     * Deletes what is left of databases that were dropped just before the last life ended. Not before the log has brought something:
-     * until then {@link #begin} may have been told of other data than this log's, which the log refuses.
+     * Deletes the files of databases that were dropped just before the previous process ended. Call it only after the
+     * log has delivered an entry: until then, {@link #begin} may have been given data that does not belong to this log
+     * and is about to be rejected.
      */
     public void sweep() throws IOException {
         delete(id -> !databases.containsKey(id) && !dropped.contains(id));
@@ -151,7 +169,7 @@ public final class SqlDatabases implements AutoCloseable {
         }
     }
 
-    /** From the entry on that the log has come to there are exactly those databases: makes and removes what differs. */
+    /** Creates and drops databases so that exactly {@code ids} exist, as of the current log entry. */
     public void settle(Set<Long> ids) throws IOException {
         settle(ids, 0);
     }
@@ -173,7 +191,7 @@ public final class SqlDatabases implements AutoCloseable {
         dropped.await(id);
         makeDirectory();
         if (servingFrom == 0) {
-            delete(each -> each == id); // the log makes it again, and then brings all its rounds
+            delete(each -> each == id); // the log is creating it again, and will deliver all its commit groups
         }
         SqlDatabase opened = new SqlDatabase(file(id), id, passed, surroundings, quota);
         if (servingFrom > 0) {
@@ -202,14 +220,16 @@ public final class SqlDatabases implements AutoCloseable {
 
     private void delete(long id, SqlDatabase removed) {
         try {
-            removed.abandon(); // nothing is worth writing there any more
+            removed.abandon(); // no checkpoint: the file is about to be deleted
             delete(each -> each == id);
         } catch (IOException | RuntimeException e) {
             log.warn("what is left of the dropped SQL database {} goes at the next start", Long.toHexString(id), e);
         }
     }
 
-    /** Where a copy of a database is put together that is to take its place. What is left there goes at the next start. */
+    /**
+     * Returns the path at which to stage a snapshot of a database. A leftover file there is deleted at the next start.
+     */
     public Path coming(long id) throws IOException {
         dropped.await(id);
         makeDirectory();
@@ -217,8 +237,8 @@ public final class SqlDatabases implements AutoCloseable {
     }
 
     /**
-     * Puts copies, verified, in the place of databases, or where there is none yet. Nobody is served by these until {@link #begin}.
-     * A crash leaves some as they were: each goes on by itself from where it is.
+     * Installs verified snapshots, by database id, replacing any existing files. The databases serve no client until
+     * {@link #begin}. A crash may leave only some replaced, which is safe because each resumes from its own position.
      */
     public synchronized void replace(Map<Long, Path> copies) throws IOException {
         for (Map.Entry<Long, Path> copy : copies.entrySet()) {
@@ -231,7 +251,7 @@ public final class SqlDatabases implements AutoCloseable {
         }
     }
 
-    /** The ids of those that this member cannot serve as they are: others have more of them, or something else. */
+    /** Returns the ids of the databases that need a snapshot because they are corrupt, incomplete or diverged. */
     public Set<Long> needingCopies() {
         Set<Long> ids = new TreeSet<>();
         databases.forEach((id, database) -> {
@@ -242,7 +262,7 @@ public final class SqlDatabases implements AutoCloseable {
         return ids;
     }
 
-    /** The ids of those that have no room for what the log has. */
+    /** Returns the ids of the databases that are paused because the disk is full or after an error. */
     public Set<Long> lackingRoom() {
         Set<Long> ids = new TreeSet<>();
         databases.forEach((id, database) -> {
@@ -253,22 +273,29 @@ public final class SqlDatabases implements AutoCloseable {
         return ids;
     }
 
-    /** One of these does what it was given meanwhile. Not on the log's thread. */
+    /**
+     * Reopens a paused database and applies its buffered commit groups. Must not be called on the Raft apply thread.
+     */
     public void takeUp(long id) throws IOException {
         renew(id, null, 0, null);
     }
 
     /**
-     * Puts a copy, verified, in the place of one database while the log and all others go on. Not on the log's thread.
+     * Replaces one database with a verified snapshot, while the log and the other databases continue. Must not be
+     * called on the Raft apply thread.
      *
-     * @param copyIndex of the entry that the copy has come to, at least
-     * @throws IOException if the copy is too old by now; the database serves nobody until it has a newer one
+     * @param copyIndex a lower bound of the snapshot's applied index
+     * @throws IOException if the snapshot is too old by now; the database then serves no client until it has a newer
+     *     one
      */
     public void renew(long id, Path copy, long copyIndex) throws IOException {
         renew(id, copy, copyIndex, null);
     }
 
-    /** The same without a copy: most members got what this one did, where {@code difference} says, and its leader did not. */
+    /**
+     * Reopens a database that had stopped at {@code difference}, after the majority agreed with this member and not
+     * with the leader. Needs no snapshot.
+     */
     public void goOn(long id, ResultDifference difference) throws IOException {
         renew(id, null, 0, difference);
     }
@@ -277,7 +304,7 @@ public final class SqlDatabases implements AutoCloseable {
             throws IOException {
         SqlDatabase old = databases.get(id);
         if (old == null || !old.needsCopy() && !old.lacksRoom()) {
-            return; // dropped meanwhile, or mended by a copy of everything
+            return; // dropped meanwhile, or repaired by a full snapshot
         }
         requireRest(old, copyIndex);
         old.makeRoom();
@@ -295,7 +322,7 @@ public final class SqlDatabases implements AutoCloseable {
         } finally {
             renewing = null;
             if (!taken) {
-                old.undone().letGo(); // of what the other one was given, too
+                old.undone().letGo(); // the groups given to the replacement are lost, so a snapshot must cover all
                 renewed.close();
             }
         }
@@ -311,7 +338,10 @@ public final class SqlDatabases implements AutoCloseable {
         }
     }
 
-    /** Gives it most of what came meanwhile, for which it may take long: the log, and with it all keys, must not wait. */
+    /**
+     * Transfers most of the backlog to the replacement without the lock. That may take long, and must not block the
+     * Raft apply thread.
+     */
     private void giveAhead(SqlDatabase old, SqlDatabase renewed) throws IOException {
         long bytesMax = AHEAD_TIMES * old.undone().bytes();
         long given = 0;
@@ -320,7 +350,7 @@ public final class SqlDatabases implements AutoCloseable {
         }
     }
 
-    /** Returns how many bytes that were; 0 where there is nothing left. */
+    /** Transfers one batch of the backlog to the replacement. Returns its size in bytes, or 0 if nothing is left. */
     private long give(SqlDatabase old, SqlDatabase renewed) throws IOException {
         if (closing) {
             throw new IOException("this member is closing");
@@ -339,13 +369,16 @@ public final class SqlDatabases implements AutoCloseable {
         }
     }
 
-    /** No round comes between those that the old one leaves and those that the new one is given. */
+    /**
+     * Transfers the rest of the backlog and switches to the replacement, under the lock so that no commit group is
+     * missed. Returns false if the old instance is no longer registered.
+     */
     private synchronized boolean takePlace(long id, SqlDatabase old, long copyIndex, SqlDatabase renewed)
             throws IOException {
         if (databases.get(id) != old) {
             return false;
         }
-        requireRest(old, copyIndex); // again: closing it took its time, and more came
+        requireRest(old, copyIndex); // check again: more entries arrived while it was closing
         long given = 1;
         while (given > 0) {
             given = give(old, renewed);
@@ -381,9 +414,9 @@ public final class SqlDatabases implements AutoCloseable {
     }
 
     /**
-     * The log has a round, which does nothing where its database is gone.
+     * Queues a committed commit group for its database. Ignores it if the database was dropped.
      *
-     * @param bytes about the memory that it takes until its turn comes
+     * @param bytes the approximate heap size of the group while it is queued
      */
     public synchronized void apply(SqlRound round, long bytes, long index, long term) {
         SqlDatabase database = databases.get(round.database());
@@ -392,12 +425,12 @@ public final class SqlDatabases implements AutoCloseable {
         }
     }
 
-    /** The log has come to {@code index}, and all rounds up to there were given to {@link #apply}. */
+    /** Records that all commit groups up to log index {@code index} have been passed to {@link #apply}. */
     public void passed(long index) {
         passed.set(index);
     }
 
-    /** This member leads in {@code term}, and its log has all that came before. */
+    /** Reports that this member is the leader in {@code term}. All earlier entries must have been dispatched. */
     public synchronized void leadershipGained(long term) {
         leadingTerm = term;
         databases.values().forEach(database -> database.leadershipGained(term));
@@ -409,11 +442,12 @@ public final class SqlDatabases implements AutoCloseable {
     }
 
     /**
-     * Waits until all have done what the log had at {@code index}, as long as that takes: a member may be slower than its leader for
-     * good. Not for one that cannot, nor once the member is about to close.
+     * Waits until all databases have applied the entries up to {@code index}. There is no timeout, because a member may
+     * be permanently slower than the leader. Skips databases that have stopped applying, and returns early if the
+     * member is shutting down.
      */
     public void awaitDone(long index) {
-        long reached = Math.min(index, passed.get()); // entries of the log's own never come here
+        long reached = Math.min(index, passed.get()); // Raft's internal entries are never dispatched here
         for (SqlDatabase database : databases.values()) {
             boolean done = false;
             while (!done && !closing) {
@@ -422,16 +456,19 @@ public final class SqlDatabases implements AutoCloseable {
         }
     }
 
-    /** The member is about to close: nobody waits for statements any more, not the log either. They come again from it. */
+    /**
+     * Stops all waiting for the apply queues, because the member is shutting down. Unapplied entries are replayed after
+     * the restart.
+     */
     public void closing() {
         closing = true;
         known().forEach(SqlDatabase::leave);
     }
 
     /**
-     * Makes durable what is applied. While writes go on.
+     * Makes all applied changes durable, without blocking writes.
      *
-     * @return the index up to which no database needs the log
+     * @return the log index up to which no database needs the log
      */
     public long persist() throws IOException {
         long durable = passed.get();
@@ -441,20 +478,23 @@ public final class SqlDatabases implements AutoCloseable {
         return durable;
     }
 
-    /** Lets files go that nobody uses. To be called every now and then, by any thread. */
+    /** Closes the files of idle databases. Should be called periodically, from any thread. */
     public void closeIdle() {
         long open = databases.values().stream().filter(SqlDatabase::isOpen).count();
         long idleNanos = open > OPEN_KEPT ? CROWDED_NANOS : SqlDatabase.IDLE_NANOS_MAX;
         databases.values().forEach(database -> database.closeIfIdleLater(idleNanos));
     }
 
-    /** Closes all when they have done what they were given; one that cannot is closed as it is. */
+    /**
+     * Waits until all queued entries are applied, then closes all databases. Does not wait for a database that has
+     * stopped applying.
+     */
     public void finish() {
         awaitDone(passed.get());
         close();
     }
 
-    /** After an error of the disk: nothing is written any more behind what is under way. */
+    /** Stops applying entries after a disk error. Nothing is written after the entries in progress. */
     public void stop() {
         stopped = true;
         known().forEach(SqlDatabase::stop);

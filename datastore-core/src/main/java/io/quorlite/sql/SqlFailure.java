@@ -1,32 +1,35 @@
 package io.quorlite.sql;
 
-/** What a database did not do. Carries no stack trace: most are a client's everyday. */
+/**
+ * The failure of an SQL statement or transaction. It has no stack trace, because most failures are routine client
+ * errors.
+ */
 public final class SqlFailure extends Exception {
     private static final long serialVersionUID = 1;
 
-    /** What it means for whoever asked. */
+    /** The category of a failure, which tells the client the state of its transaction. */
     public enum Kind {
-        /** SQLite's own answer to a statement; {@link #code} says which. */
+        /** SQLite rejected the statement; {@link #code} has the result code. */
         STATEMENT,
-        /** Nothing that a replicated database does; the message names the way out. */
+        /** A replicated database does not support the statement. The message suggests an alternative. */
         REFUSED,
-        /** Above a limit. */
+        /** A size or resource limit was exceeded. */
         TOO_LARGE,
-        /** The transaction is over, and nothing of it was kept: it is safe to repeat. */
+        /** The transaction was rolled back, and is safe to retry. */
         CONFLICT,
-        /** The transaction is over since an earlier statement failed: nothing of it is left. */
+        /** The transaction had already been rolled back because an earlier statement failed. */
         ENDED,
-        /** The transaction is over, and may be kept now or later. */
+        /** The transaction may have been committed, or may still be committed later. */
         OUTCOME_UNKNOWN,
-        /** The statement has to run in a round without others: never seen by clients. */
+        /** The transaction must be restarted in a commit group of its own. Internal: clients never see it. */
         ALONE,
-        /** The statement was ended from outside; its transaction goes on without it. */
+        /** The statement was cancelled or timed out. Its transaction remains open. */
         CANCELLED,
         /** This member cannot serve the database. */
         UNAVAILABLE
     }
 
-    /** SQLite's result codes for {@link #ofLimit}. */
+    /** {@code SQLITE_NOMEM}, for {@link #ofLimit}. The next constant is {@code SQLITE_FULL}. */
     static final int NO_MEMORY = 7;
 
     static final int NO_SPACE = 13;
@@ -44,12 +47,16 @@ public final class SqlFailure extends Exception {
         this(kind, 0, message);
     }
 
-    /** @param code SQLite's extended result code */
+    /**
+     * Returns the failure of a statement that SQLite rejected.
+     *
+     * @param code SQLite's extended result code
+     */
     static SqlFailure ofStatement(int code, String message) {
         return new SqlFailure(Kind.STATEMENT, code, message);
     }
 
-    /** Returns the failure of a statement that met a limit shared with other clients, and may succeed later. */
+    /** Returns the failure of a statement that exceeded a limit shared with other clients, and may succeed later. */
     static SqlFailure ofLimit(int code, String message) {
         return new SqlFailure(Kind.TOO_LARGE, code, message);
     }
@@ -87,7 +94,7 @@ public final class SqlFailure extends Exception {
         return kind;
     }
 
-    /** SQLite's extended result code; 0 where the failure is not SQLite's. */
+    /** Returns SQLite's extended result code, or 0 if the failure has none. */
     public int code() {
         return code;
     }

@@ -10,11 +10,11 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 
-/** The file of an SQL database that nobody has open: a copy of one. Stateless. */
+/** Operations on an SQL database file that is not in use, such as a snapshot or backup. Stateless. */
 public final class SqlFile {
     private SqlFile() {}
 
-    /** Makes an empty one, as a database is that nobody has used yet. */
+    /** Creates an empty database file, in the state of a database that was never used. */
     public static void create(Path file) throws IOException {
         try (Connection made = DatabaseCopies.create(file, new SqlTables())) {
             made.clearWarnings();
@@ -25,10 +25,10 @@ public final class SqlFile {
     }
 
     /**
-     * Verifies the trees that its rows are in.
+     * Verifies the file's B-trees.
      *
-     * @return how many rounds it has had
-     * @throws io.quorlite.sqlite.CorruptDatabaseException if it is not sound, or no database of a member's
+     * @return the number of commit groups that it has applied
+     * @throws io.quorlite.sqlite.CorruptDatabaseException if the file is corrupt or is not a Quorlite database
      */
     public static long verify(Path file, Pace pace) throws IOException {
         return LargeStack.call(() -> verifyHere(file, pace));
@@ -41,7 +41,7 @@ public final class SqlFile {
                 SqlFunctions functions = SqlFunctions.on(connection, circumstances)) {
             long rounds = new RoundTable(connection).read().sequence();
             try (Statement statement = connection.createStatement()) {
-                // Clients' rules for their rows are no business of ours: some may not hold any more.
+                // Skip users' CHECK constraints: existing rows may violate them without the file being corrupt.
                 statement.execute("PRAGMA ignore_check_constraints = ON");
             }
             DatabaseCopies.checkTrees(connection);
@@ -52,10 +52,10 @@ public final class SqlFile {
     }
 
     /**
-     * Makes a copy one that goes on with another log: it has its rows and its rounds, and nothing of where they came from. Free
-     * pages are given back.
+     * Prepares a copy for use with a different Raft log. Resets its applied index and term, keeps its rows and commit
+     * group count, and reclaims free pages.
      *
-     * @return how many rounds it has had
+     * @return the number of commit groups that it has applied
      */
     public static long detach(Path copy) throws IOException {
         return LargeStack.call(() -> detachHere(copy));

@@ -6,12 +6,16 @@ import org.jspecify.annotations.Nullable;
 import org.sqlite.Function;
 import org.sqlite.core.Codes;
 
-/** A function of SQL that is written in Java. SQLite calls it on the thread that runs the statement. */
+/** An SQL function implemented in Java. SQLite calls it on the thread that runs the statement. */
 final class SqlFunction extends Function {
-    /** What it does. */
+    /** The implementation of a function. */
     @FunctionalInterface
     interface Body {
-        /** @return null, {@link Long}, {@link Double}, {@link String} or {@code byte[]} */
+        /**
+         * Computes the function's result.
+         *
+         * @return null, or a {@link Long}, {@link Double}, {@link String} or {@code byte[]}
+         */
         @Nullable Object answer(SqlFunction call) throws SQLException, SqlFailure;
     }
 
@@ -53,12 +57,12 @@ final class SqlFunction extends Function {
         return value_type(argument) == Codes.SQLITE_NULL ? null : Objects.requireNonNullElse(value_text(argument), "");
     }
 
-    /** As SQLite makes an integer of it. */
+    /** Returns the argument as SQLite converts it to an integer. */
     long number(int argument) throws SQLException {
         return value_long(argument);
     }
 
-    /** The arguments, of SQLite's storage classes. */
+    /** Returns all arguments, each as the Java type of its SQLite storage class. */
     @Nullable Object[] arguments() throws SQLException {
         @Nullable Object[] arguments = new Object[args()];
         for (int i = 0; i < arguments.length; i++) {

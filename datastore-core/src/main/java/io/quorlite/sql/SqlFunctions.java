@@ -11,14 +11,14 @@ import org.jspecify.annotations.Nullable;
 import org.sqlite.Function;
 
 /**
- * Takes the place of SQLite's functions that ask the machine: for time, for chance, for its C library. SQLite finds them
- * wherever they are written, in statements, defaults, triggers, views, checks, generated columns and indexes.
+ * Deterministic replacements for the SQLite functions that depend on the clock, on randomness or on the C library. They
+ * apply everywhere: in statements, defaults, triggers, views, checks, generated columns and indexes.
  */
 final class SqlFunctions implements AutoCloseable {
-    /** What {@code randomblob} gives at most: as much as a parameter may have. */
+    /** The maximum size of a {@code randomblob} result, the same as for a parameter. */
     static final int BLOB_BYTES_MAX = 16 << 20;
 
-    /** Of a text on its way from a function to SQLite. */
+    /** The number of heap copies made of a string while a function returns it to SQLite. */
     private static final int COPIES = 3;
 
     private static final int ANY_NUMBER = -1;
@@ -38,7 +38,10 @@ final class SqlFunctions implements AutoCloseable {
         this.sqlite = sqlite;
     }
 
-    /** Has {@code connection} use them until it is closed; after that these are to be closed. */
+    /**
+     * Registers the functions on {@code connection}. The caller must close the returned object once the connection is
+     * no longer used.
+     */
     static SqlFunctions on(Connection connection, Circumstances circumstances) throws SQLException {
         SqlFunctions functions = new SqlFunctions(circumstances, new PlainSqlite());
         functions.addChance(connection);
@@ -57,8 +60,8 @@ final class SqlFunctions implements AutoCloseable {
     private void addTime(Connection connection) throws SQLException {
         TimeFunctions times = new TimeFunctions(circumstances, sqlite);
         for (TimeFunction function : TimeFunction.values()) {
-            // Indexes and generated columns take none but deterministic ones; the present they are refused by
-            // ourselves.
+            // Indexes and generated columns accept only deterministic functions. TimeFunctions rejects 'now' in them
+            // instead.
             int arguments = function == TimeFunction.TIMEDIFF ? 2 : ANY_NUMBER;
             add(
                     connection,
@@ -140,7 +143,10 @@ final class SqlFunctions implements AutoCloseable {
         Function.create(connection, name, new SqlFunction(body), arguments, flags);
     }
 
-    /** Never the smallest number, of which {@code abs()} would overflow; SQLite's own does the same. */
+    /**
+     * Returns a random number other than {@code Long.MIN_VALUE}, for which {@code abs()} would overflow. SQLite's
+     * built-in does the same.
+     */
     private Long random() {
         long drawn = circumstances.numbers().next();
         return drawn < 0 ? -(drawn & Long.MAX_VALUE) : drawn;
@@ -159,14 +165,17 @@ final class SqlFunctions implements AutoCloseable {
         return blob;
     }
 
-    /** Of version 4: all of it chance but for six bits. */
+    /** Returns a random (version 4) UUID. */
     private String uuid() {
         long high = circumstances.numbers().next() & 0xffffffffffff0fffL | 0x4000L;
         long low = circumstances.numbers().next() & 0x3fffffffffffffffL | 0x8000000000000000L;
         return new UUID(high, low).toString();
     }
 
-    /** As SQLite's mathematical functions take it: a text that is a number is one, another is null. */
+    /**
+     * Converts an argument as SQLite's math functions do: numeric text becomes a number, and any other non-number
+     * becomes null.
+     */
     private @Nullable Double real(@Nullable Object argument) throws SQLException {
         if (argument instanceof Number number) {
             return number.doubleValue();

@@ -3,30 +3,34 @@ package io.quorlite.sql;
 import java.util.Collection;
 
 /**
- * How much the files of a member's SQL databases may take together, for what clients write through it while it leads. The log is
- * never refused: what a leader took all members do. Free pages of a file are used again, so rows that are deleted make room in their
- * own database at once. Thread-safe.
+ * A limit on the total size of a member's SQL database files. Only the leader enforces it, on clients' writes;
+ * committed entries are always applied. SQLite reuses free pages, so deleting rows immediately frees space within the
+ * same database. Thread-safe.
  */
 public final class SqlQuota {
     private static final long TEMP_BYTES_MIN = 16 << 20;
 
-    /** Leaves room to add to it without an overflow. */
+    /** Stands for "unlimited", but is low enough that adding to it cannot overflow. */
     private static final long TEMP_BYTES_MAX = Long.MAX_VALUE / 2;
 
     private final Collection<SqlDatabase> databases;
-    private volatile long bytes; // 0 for none
+    private volatile long bytes; // 0 means unlimited
 
-    /** @param databases those that there are, at any time */
+    /**
+     * Creates an unlimited quota.
+     *
+     * @param databases a live view of the member's databases
+     */
     SqlQuota(Collection<SqlDatabase> databases) {
         this.databases = databases;
     }
 
-    /** 0 for none. */
+    /** Returns the quota, or 0 if it is unlimited. */
     public long bytes() {
         return bytes;
     }
 
-    /** From the next statement on; 0 for none. */
+    /** Sets the quota, effective from the next statement. 0 means unlimited. */
     public void set(long newBytes) {
         if (newBytes < 0) {
             throw new IllegalArgumentException("a quota must not be negative: " + newBytes);
@@ -34,12 +38,12 @@ public final class SqlQuota {
         bytes = newBytes;
     }
 
-    /** What they take with all that is committed. */
+    /** Returns the total committed size of all databases. */
     public long usedBytes() {
         return databases.stream().mapToLong(SqlDatabase::committedBytes).sum();
     }
 
-    /** How long the others leave the file of database {@code id} to become. */
+    /** Returns the maximum size of database {@code id}: the quota minus the size of the other databases. */
     long bytesFor(long id) {
         long left = bytes;
         if (left == 0) {
@@ -51,7 +55,10 @@ public final class SqlQuota {
         return Math.max(0, left);
     }
 
-    /** Returns how much all temporary files may take: no more than the quota, and no more than remains free on the disk. */
+    /**
+     * Returns the limit for all temporary files together: the lesser of the quota and the free disk space, but at least
+     * 16 MiB.
+     */
     long tempBytesMax(LogRoom room) {
         long quota = bytes;
         return Math.max(

@@ -17,9 +17,11 @@ import org.sqlite.SQLiteLimits;
 import org.sqlite.core.Codes;
 import org.sqlite.core.CoreStatement;
 
-/** A connection that reads a database, for one client at a time. Not thread-safe, but for {@link #interrupt}. */
+/**
+ * A read-only connection to a database, used by one client at a time. Not thread-safe, except for {@link #interrupt}.
+ */
 final class SqlReader implements Transcript.Answering, AutoCloseable {
-    /** What is read of an answer at once; most have less, and their connection is free then. */
+    /** The size of a result's first page. Most results are smaller, and so release their connection at once. */
     private static final long FIRST_BYTES = 1 << 20;
 
     private final SQLiteConnection connection;
@@ -33,12 +35,12 @@ final class SqlReader implements Transcript.Answering, AutoCloseable {
     private final PreparedStatement begin;
     private final PreparedStatement rollback;
     private boolean begun;
-    private long state = Changes.UNKNOWN; // that it sees, if it may go on with that
+    private long state = Changes.UNKNOWN; // the data version of the open read transaction, if it can be reused
     private long sequence;
     private long seed;
     private Memory memory = new Memory(0, 0);
     private boolean running; // guarded by circumstances
-    private volatile boolean unwanted; // what runs; written under the same
+    private volatile boolean unwanted; // interrupt requested for the running query; written under the same lock
 
     SqlReader(SQLiteConnection connection) throws SQLException {
         this.connection = connection;
@@ -46,11 +48,11 @@ final class SqlReader implements Transcript.Answering, AutoCloseable {
         connection.setLimit(SQLiteLimits.SQLITE_LIMIT_LENGTH, SqlWriter.VALUE_BYTES_MAX);
         SqlWriter.settle(connection);
         functions = SqlFunctions.on(connection, circumstances);
-        // This connection changes nothing, and its client asks for what it changed elsewhere.
+        // The client's writes ran on the write connection, so these functions must return the session's values.
         Function.create(connection, "last_insert_rowid", new SqlFunction(call -> memory.lastRowid()), 0, 0);
         Function.create(connection, "changes", new SqlFunction(call -> memory.changes()), 0, 0);
         OwnNames.hide(connection);
-        // SQLite's own interrupt ends all that has begun, results that are not read to their end, too.
+        // Cancel with a progress handler, because sqlite3_interrupt would also abort the client's other open cursors.
         ProgressHandler.setHandler(connection, SqlWriter.INSTRUCTIONS_BETWEEN_LOOKS, new ProgressHandler() {
             @Override
             protected int progress() {
@@ -67,13 +69,16 @@ final class SqlReader implements Transcript.Answering, AutoCloseable {
         rollback = connection.prepareStatement("ROLLBACK");
     }
 
-    /** What it says of queries stays true; whatever else it says here depends on a schema that may change. */
+    /**
+     * Classifies a statement. The traits of a query stay valid; those of other statements may be outdated by a schema
+     * change.
+     */
     @Override
     public StatementTraits traits(String sql) throws SqlFailure {
         return classifier.isKnown(sql) ? classifier.traits(sql) : onSafeStack(sql, () -> classify(sql));
     }
 
-    /** Preparing a statement can take much memory, too. */
+    /** Classifies a statement under the resource limits, because preparing it can take a lot of memory. */
     private StatementTraits classify(String sql) throws SqlFailure {
         try {
             limits.begin(SqlWriter.VALUE_BYTES_MAX);
@@ -99,10 +104,10 @@ final class SqlReader implements Transcript.Answering, AutoCloseable {
     }
 
     /**
-     * Who asks from now on.
+     * Sets the state of the session that borrows this connection.
      *
-     * @param transactionSeed of all chance in its transaction
-     * @param remembered what {@code last_insert_rowid()} and {@code changes()} say
+     * @param transactionSeed the seed of all random values in its transaction
+     * @param remembered its values of {@code last_insert_rowid()} and {@code changes()}
      */
     void lendTo(long transactionSeed, Memory remembered) {
         seed = transactionSeed;
@@ -110,8 +115,8 @@ final class SqlReader implements Transcript.Answering, AutoCloseable {
     }
 
     /**
-     * Has all that follows see one state, the newest there is. Where that is the one it saw last, it goes on with it: to begin anew
-     * costs SQLite several times what it takes to find a row.
+     * Starts a read transaction on the latest committed state. Reuses the open one if nothing has changed, because
+     * starting a transaction costs several times as much as looking up a row.
      */
     void see(Changes changes) throws SqlFailure {
         if (state != Changes.UNKNOWN && state == changes.state() && (stack.isCurrent() || LargeStack.isCurrent())) {
@@ -128,7 +133,7 @@ final class SqlReader implements Transcript.Answering, AutoCloseable {
             } else {
                 stack.refresh();
             }
-            sequence = position.read().sequence(); // SQLite fixes the state when it is first asked for something
+            sequence = position.read().sequence(); // SQLite takes the snapshot at the first read
         } catch (SQLException e) {
             throw SqliteError.of(e).failure();
         }
@@ -136,12 +141,12 @@ final class SqlReader implements Transcript.Answering, AutoCloseable {
         statements.see(changes.schema() == schemaBefore ? schemaBefore : Changes.UNKNOWN);
     }
 
-    /** The round that came last in what it sees. */
+    /** Returns the sequence number of the last commit group visible in the current read transaction. */
     long sequence() {
         return sequence;
     }
 
-    /** Its client is done. Lets go of what it sees, unless the next one may want the same. */
+    /** Ends the read transaction, unless it is still current and the next client can reuse it. */
     void leave(Changes changes) throws SqlFailure {
         if (state == Changes.UNKNOWN || state != changes.state()) {
             end();
@@ -158,13 +163,16 @@ final class SqlReader implements Transcript.Answering, AutoCloseable {
             step(rollback);
         } catch (SQLException e) {
             SqliteError error = SqliteError.of(e);
-            if (error.isMachines()) { // else there was nothing to end
+            if (error.isMachines()) { // any other error means that no transaction was open
                 throw error.failure();
             }
         }
     }
 
-    /** Runs one without rows. The driver would run an empty transaction after each. */
+    /**
+     * Runs a statement that returns no rows. Bypasses sqlite-jdbc's execute, which would run an extra empty transaction
+     * afterwards.
+     */
     private static void step(PreparedStatement statement) throws SQLException {
         ((CoreStatement) statement).pointer.safeRunConsume((db, pointer) -> {
             int code = db.step(pointer);
@@ -180,10 +188,10 @@ final class SqlReader implements Transcript.Answering, AutoCloseable {
     }
 
     /**
-     * Begins a query, and reads its first rows.
+     * Starts a query and reads its first page of rows.
      *
-     * @param ordinal of the question in its transaction
-     * @return null where it gives no rows
+     * @param ordinal the statement's position in its transaction
+     * @return the rows, or null if the statement has no result set
      */
     @Nullable SqlRows query(StatementTraits traits, List<SqlValue> parameters, long nowMillis, int ordinal) throws SqlFailure {
         return onSafeStack(traits.sql(), () -> Optional.ofNullable(beginQuery(traits, parameters, nowMillis, ordinal)))
@@ -207,12 +215,12 @@ final class SqlReader implements Transcript.Answering, AutoCloseable {
         return new SqlRows(unread.columns(), first, unread.isAtEnd() ? null : unread);
     }
 
-    /** Something that a query does. */
+    /** A step in the execution of a query. */
     interface Query<T> {
         T run() throws SQLException;
     }
 
-    /** Does something that another thread may {@link #interrupt}. */
+    /** Runs a step of a query under the resource limits. Another thread may {@link #interrupt} it. */
     <T> T run(StatementTraits traits, long nowMillis, SeededNumbers numbers, Query<T> query) throws SqlFailure {
         circumstances.ofQuery(nowMillis, numbers);
         setRunning(true);
@@ -234,9 +242,9 @@ final class SqlReader implements Transcript.Answering, AutoCloseable {
     }
 
     /**
-     * Runs a query, or what concerns a savepoint.
+     * Runs a query or savepoint statement, and buffers its whole result.
      *
-     * @param ordinal of the question in its transaction
+     * @param ordinal the statement's position in its transaction
      */
     @Override
     public SqlResult execute(StatementTraits traits, List<SqlValue> parameters, long nowMillis, int ordinal)
@@ -248,7 +256,7 @@ final class SqlReader implements Transcript.Answering, AutoCloseable {
             throws SqlFailure {
         statements.requireParameters(traits, parameters);
         if (traits.role() == StatementTraits.Role.SAVEPOINT) {
-            state = Changes.UNKNOWN; // it is this client's alone
+            state = Changes.UNKNOWN; // another client must not reuse a transaction with this client's savepoint
         }
         Answers.Kept answers = new Answers.Kept(limits.account());
         run(traits, nowMillis, SeededNumbers.ofQuery(seed, ordinal), () -> {
@@ -273,7 +281,7 @@ final class SqlReader implements Transcript.Answering, AutoCloseable {
         }
     }
 
-    /** Ends the query that runs, if one does, and no other. Any thread. */
+    /** Interrupts the running query, if any, without affecting other open cursors. May be called from any thread. */
     void interrupt() {
         synchronized (circumstances) {
             unwanted = running;

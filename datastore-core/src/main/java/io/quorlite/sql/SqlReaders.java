@@ -18,8 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Read connections of a database: some are kept, more are opened while they are needed. As long as nothing changes, they stay with
- * the state that they saw last. So whoever changes the database says so before and after. Thread-safe.
+ * The pool of a database's read connections. It keeps a few idle ones and opens more on demand. An idle connection
+ * keeps its read transaction open while the database is unchanged, so the writer must call {@link #changing} before and
+ * {@link #changed} after each commit. Thread-safe.
  */
 final class SqlReaders implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(SqlReaders.class);
@@ -34,20 +35,24 @@ final class SqlReaders implements AutoCloseable {
     private final Changes changes = new Changes();
     private final Semaphore free = new Semaphore(MAX, true);
     private final Semaphore large = new Semaphore(LARGE_MAX);
-    private final ArrayDeque<ReadConnection<SqlReader>> kept = new ArrayDeque<>(); // guards what follows, too
+    private final ArrayDeque<ReadConnection<SqlReader>> kept = new ArrayDeque<>(); // also guards the fields below
     private final Set<ReadConnection<SqlReader>> lent = new HashSet<>();
     private boolean closed;
 
-    /** @param tempBytesMax see {@link StatementLimits#limitTempFiles} */
+    /**
+     * Creates an empty pool.
+     *
+     * @param tempBytesMax see {@link StatementLimits#limitTempFiles}
+     */
     SqlReaders(SqliteDatabase<SqlReader> database, LongSupplier tempBytesMax) {
         this.tempBytesMax = tempBytesMax;
         this.database = database;
     }
 
     /**
-     * A commit is about to come. Nobody who idles keeps the state before it: the WAL could not start over.
+     * Announces a commit. Ends the read transactions of idle connections, which would prevent the WAL from being reset.
      *
-     * @param ofSchema whether it may change tables or columns
+     * @param ofSchema whether the commit may change the schema
      */
     void changing(boolean ofSchema) {
         changes.begun(ofSchema);
@@ -58,12 +63,15 @@ final class SqlReaders implements AutoCloseable {
         broken.forEach(SqlReaders::close);
     }
 
-    /** It has come, or will not. */
+    /** Reports that the commit announced by {@link #changing} has completed or failed. */
     void changed(boolean ofSchema) {
         changes.ended(ofSchema);
     }
 
-    /** One that sees the newest state, and no later one. To be given back. */
+    /**
+     * Borrows a connection with a read transaction on the latest committed state. The caller must return it with
+     * {@link #giveBack}.
+     */
     ReadConnection<SqlReader> take() throws SqlFailure {
         ReadConnection<SqlReader> taken = lend();
         boolean sees = false;
@@ -101,7 +109,7 @@ final class SqlReaders implements AutoCloseable {
         return opened();
     }
 
-    /** Without the lock, for which commits would wait. */
+    /** Opens a new connection outside the lock, so that commits do not wait for it. */
     private ReadConnection<SqlReader> opened() {
         ReadConnection<SqlReader> opened = null;
         try {
@@ -119,10 +127,10 @@ final class SqlReaders implements AutoCloseable {
     }
 
     /**
-     * Leaves a connection with a client that reads a large answer bit by bit.
+     * Lets a client keep a connection while it streams a large result.
      *
-     * @return to be run once, instead of {@link #giveBack}
-     * @throws SqlFailure if there are too many such already
+     * @return a task that returns the connection; run it exactly once, instead of {@link #giveBack}
+     * @throws SqlFailure if too many large results are already being streamed
      */
     Runnable keep(ReadConnection<SqlReader> connection) throws SqlFailure {
         if (!large.tryAcquire()) {
@@ -144,9 +152,10 @@ final class SqlReaders implements AutoCloseable {
             lent.remove(connection);
             surplus = !usable || closed || kept.size() >= KEPT;
             surplus |= !surplus
-                    && !leaves(connection); // again: a change that has begun since looks at those alone that are kept
+                    // check again: a commit that began meanwhile only visited the idle connections
+                    && !leaves(connection);
             if (!surplus) {
-                kept.addFirst(connection); // its pages are in its cache
+                kept.addFirst(connection); // LIFO, because its page cache is warm
             }
         }
         try {
@@ -158,7 +167,7 @@ final class SqlReaders implements AutoCloseable {
         }
     }
 
-    /** Has it keep nothing that is old. False where it is of no use any more. */
+    /** Ends the connection's read transaction if it is outdated. Returns false if the connection is broken. */
     private boolean leaves(ReadConnection<SqlReader> connection) {
         try {
             connection.reader().leave(changes);
@@ -182,7 +191,10 @@ final class SqlReaders implements AutoCloseable {
         }
     }
 
-    /** Ends the queries that run, and waits for those who have a connection: closed under its reader it could end the process. */
+    /**
+     * Interrupts running queries, and waits for borrowed connections to be returned. Closing a connection that is in
+     * use could crash the process.
+     */
     @Override
     public void close() {
         synchronized (kept) {
@@ -200,7 +212,7 @@ final class SqlReaders implements AutoCloseable {
             }
         }
         if (all) {
-            free.release(MAX); // who asks now is told
+            free.release(MAX); // later callers then fail at once instead of waiting
         } else {
             log.warn("a transaction reads on after {} s, its connection stays open", WAIT_SECONDS_MAX);
         }

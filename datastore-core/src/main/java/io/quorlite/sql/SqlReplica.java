@@ -18,16 +18,22 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One database on this member: committed rounds change it, and one that this member makes waits in it for its place in the log.
- * Belongs to whoever has the turn to write; not thread-safe.
+ * The write side of a database on this member. It applies committed commit groups, and holds the leader's own group
+ * uncommitted until its log entry is committed. Not thread-safe: only the holder of the write lock may use it.
  */
 final class SqlReplica implements AutoCloseable {
-    /** What a commit writes at least, and about what a row adds. */
+    /**
+     * The minimum number of bytes that a commit writes to the WAL. The next constant is an estimate for each changed
+     * row.
+     */
     private static final long COMMIT_BYTES = 2L * DatabasePages.BYTES;
 
     private static final long ROW_BYTES = 256;
 
-    /** There may be a thousand databases, each with several readers; the system's own cache has their pages, too. */
+    /**
+     * Small page caches: there may be a thousand databases with several readers each, and the operating system caches
+     * the pages too.
+     */
     private static final SqliteDatabase.Caches CACHES = new SqliteDatabase.Caches(4 << 10, 1 << 10);
 
     private final long id;
@@ -54,10 +60,10 @@ final class SqlReplica implements AutoCloseable {
     }
 
     /**
-     * Opens the database, which is made where it is missing.
+     * Opens the database, creating it if it is missing.
      *
-     * @param threads move what is committed into the file
-     * @param fatal hears of an error on another thread, after which the member must stop
+     * @param threads the executor for checkpoints
+     * @param fatal called with an error from a background checkpoint
      */
     static SqlReplica open(Path file, long id, Executor threads, Consumer<Throwable> fatal) throws IOException {
         SqliteDatabase<SqlReader> database = SqliteDatabase.open(file, new SqlTables(), 0, CACHES);
@@ -70,13 +76,17 @@ final class SqlReplica implements AutoCloseable {
         }
     }
 
-    /** @param told how many bytes its pages have: now, and after each commit before any client hears of that */
+    /**
+     * Registers a listener for the database size.
+     *
+     * @param told called with the total bytes of all pages: now, and after each commit before clients are notified
+     */
     void tellLength(LongConsumer told) throws SQLException {
         length = told;
         told.accept(writer.bytes());
     }
 
-    /** How far it is, without what this member's own round did. */
+    /** Returns the applied position, which excludes this member's uncommitted commit group. */
     RoundPosition position() {
         return position;
     }
@@ -89,7 +99,7 @@ final class SqlReplica implements AutoCloseable {
         return writer;
     }
 
-    /** The round that this member makes; null for none. */
+    /** Returns the commit group that this member is building or has proposed, or null if there is none. */
     @Nullable OwnRound own() {
         return own;
     }
@@ -98,7 +108,11 @@ final class SqlReplica implements AutoCloseable {
         return begin(timeMillis, false);
     }
 
-    /** @param withoutKeys whether foreign keys do not matter in it */
+    /**
+     * Begins a commit group.
+     *
+     * @param withoutKeys whether foreign keys are not enforced in it
+     */
     OwnRound begin(long timeMillis, boolean withoutKeys) throws SQLException {
         if (own != null) {
             throw new IllegalStateException("a round is open");
@@ -108,7 +122,7 @@ final class SqlReplica implements AutoCloseable {
         return begun;
     }
 
-    /** Undoes the round that this member makes, if there is one. */
+    /** Rolls back this member's uncommitted commit group, if there is one. */
     void undo() {
         if (own != null) {
             own = null;
@@ -117,7 +131,7 @@ final class SqlReplica implements AutoCloseable {
         }
     }
 
-    /** Ends the round that this member makes: from now on the log decides. */
+    /** Closes this member's commit group to further transactions, and returns the command to propose. */
     SqlRound seal() {
         if (own == null) {
             throw new IllegalStateException("no round is open");
@@ -127,25 +141,25 @@ final class SqlReplica implements AutoCloseable {
         return ended;
     }
 
-    /** What a committed round did here. */
+    /** The result of applying a committed commit group. */
     enum Met {
-        /** Nothing: it was made on another state than this one, and does nothing on any member. */
+        /** The group was built on a different state, so every member skips it. */
         STALE,
-        /** It is the one that this member made. */
+        /** The group is this member's own. */
         OWN,
-        /** It is another's. One that this member was making is undone. */
+        /** The group is another leader's. This member's uncommitted group, if any, was rolled back. */
         OTHER
     }
 
-    /** Whether a committed round has an effect: it was made on what this database is now. */
+    /** Returns whether a commit group was built on this database's current state, and so takes effect. */
     boolean follows(SqlRound round) {
         return round.sequence() == position.sequence() + 1 && round.baseHash() == position.hash();
     }
 
     /**
-     * Does what a committed round says, which for this member's own is done.
+     * Applies a committed commit group. This member's own group has already run, and is only committed.
      *
-     * @throws DivergedException if it did something else here than on its leader; nothing is kept of it
+     * @throws DivergedException if the results differ from the leader's; the group is then rolled back
      */
     Met meet(SqlRound round, long index, long term) throws DivergedException {
         return LargeStack.call(() -> apply(round, index, term));
@@ -167,12 +181,17 @@ final class SqlReplica implements AutoCloseable {
         return isOwn ? Met.OWN : Met.OTHER;
     }
 
-    /** What the commit of the last round refused, on all members alike; null where it went well. */
+    /**
+     * Returns the error with which the last group's commit failed, the same on all members, or null if it succeeded.
+     */
     @Nullable SqliteError refused() {
         return refused;
     }
 
-    /** Most members got something else than the leader of {@code term}: its rounds are done, and its results are none to go by. */
+    /**
+     * Applies the commit groups of {@code term} without comparing result hashes, because the majority contradicted that
+     * leader's results.
+     */
     void overruleResultsOf(long term) {
         overruledTerm = term;
     }
@@ -196,7 +215,7 @@ final class SqlReplica implements AutoCloseable {
             if (error.isMachines() && !ended && !roomless) {
                 throw StorageException.of("applying a round", e);
             }
-            hash = 0; // a constraint ended what it had not ended on the leader, or nobody waits for it any more
+            hash = 0; // no result: a constraint failed that had passed on the leader, or the database is closing
         } finally {
             writer.setRepeatable(false);
         }
@@ -206,13 +225,16 @@ final class SqlReplica implements AutoCloseable {
         }
         if (roomless) {
             var unusedWhereReadersGoOn =
-                    checkpointer.giveBack(); // what it wrote up to there is still in the WAL's file
+                    checkpointer.giveBack(); // the rolled-back pages still take space in the WAL file
             throw new RoomlessException();
         }
         throw new DivergedException(id, new ResultDifference(round.sequence(), term, round.resultHash(), hash));
     }
 
-    /** The database is being closed, and the round that was under way comes again from the log. */
+    /**
+     * Thrown if applying a commit group is interrupted because the database is closing. The group is replayed from the
+     * log later.
+     */
     static final class EndedException extends RuntimeException {
         private static final long serialVersionUID = 1;
 
@@ -221,7 +243,10 @@ final class SqlReplica implements AutoCloseable {
         }
     }
 
-    /** This member's disk has no room for what a round does. Nothing is kept of it; it may be done when there is more. */
+    /**
+     * Thrown if the disk is too full to apply a commit group. The group is rolled back, and can be retried once space
+     * is free.
+     */
     static final class RoomlessException extends RuntimeException {
         private static final long serialVersionUID = 1;
 
@@ -236,7 +261,7 @@ final class SqlReplica implements AutoCloseable {
         try {
             try {
                 writer.write(reached);
-                long bytes = writer.bytes(); // now: afterwards it would take a transaction of its own
+                long bytes = writer.bytes(); // before the commit: afterwards it would need its own transaction
                 writer.commit();
                 length.accept(bytes);
             } catch (SQLException e) {
@@ -254,13 +279,13 @@ final class SqlReplica implements AutoCloseable {
         return refused;
     }
 
-    /** Lets the WAL be moved into the file when there is enough of it. */
+    /** Reports a commit's estimated size to the checkpointer, which starts a checkpoint once enough has accumulated. */
     private void committed() {
         try {
             long changes = writer.totalChanges();
             long wal = database.walBytes();
             long estimated = COMMIT_BYTES + (changes - changesBefore) * ROW_BYTES;
-            // Rows may be much larger, which shows where the WAL has to grow for them.
+            // Rows may be much larger than estimated, which shows if the WAL file grows.
             checkpointer.batchCommitted(1, Math.max(estimated, wal - walBefore));
             changesBefore = changes;
             walBefore = wal;
@@ -269,7 +294,7 @@ final class SqlReplica implements AutoCloseable {
         }
     }
 
-    /** Makes durable what is committed. Any thread. */
+    /** Makes all committed changes durable. May be called from any thread. */
     void persist() throws IOException {
         LargeStack.run(checkpointer::persist);
     }
@@ -286,10 +311,10 @@ final class SqlReplica implements AutoCloseable {
         return reached;
     }
 
-    /** Lets go of it after an error of the disk. */
+    /** Closes the database after a disk error, without a checkpoint. */
     void abandon() {
         checkpointer.close();
-        // The last connection to close would move the WAL into the file, unless it is one that only reads.
+        // The last connection to close checkpoints the WAL unless it is read-only, so close a reader last.
         try (ReadConnection<SqlReader> last = database.openReader()) {
             closeWriter();
             database.abandon();

@@ -3,10 +3,10 @@ package io.quorlite.sql;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a statement gave.
+ * The result of a statement.
  *
- * @param rows null where it is none that gives rows
- * @param changes how many rows an {@code INSERT}, {@code UPDATE} or {@code DELETE} changed; else 0
- * @param lastRowid what {@code last_insert_rowid()} says afterwards
+ * @param rows the result set; null if the statement has none
+ * @param changes the number of rows that an {@code INSERT}, {@code UPDATE} or {@code DELETE} changed; otherwise 0
+ * @param lastRowid the value of {@code last_insert_rowid()} after the statement
  */
 record SqlResult(@Nullable SqlRows rows, long changes, long lastRowid) {}

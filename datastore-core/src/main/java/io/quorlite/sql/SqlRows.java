@@ -5,10 +5,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A statement's answer.
+ * A statement's result set.
  *
- * @param rows one value a column: null, {@link Long}, {@link Double}, {@link String} or {@code byte[]}
- * @param unread those behind them, to be read to the end or closed; null where {@code rows} has all
+ * @param rows the buffered rows; each value is null or a {@link Long}, {@link Double}, {@link String} or {@code byte[]}
+ * @param unread the remaining rows, which must be read to the end or closed; null if {@code rows} is complete
  */
 record SqlRows(
         List<Column> columns,

@@ -14,12 +14,12 @@ import org.jspecify.annotations.Nullable;
 import org.sqlite.SQLiteErrorCode;
 
 /**
- * One client's conversation with a database of this member. A transaction reads on a state of its own until its first write; then
- * its reads are checked against what is there, and it goes on with the writer. One thread at a time uses it, {@link #cancel}
- * excepted.
+ * One client's session with a database on this member. A transaction reads from its own snapshot until its first write.
+ * Its reads are then validated against the current state, and it continues on the write connection. One thread at a
+ * time may use a session, except for {@link #cancel}.
  */
 final class SqlSession implements AutoCloseable {
-    /** What may be a query. All else changes something, or is about the transaction. */
+    /** The first keywords of statements that may be queries. All other statements write or control the transaction. */
     private static final Set<String> READING = Set.of("SELECT", "VALUES", "WITH", "EXPLAIN", "PRAGMA");
 
     private static final Set<String> SAVEPOINT = Set.of("SAVEPOINT", "RELEASE", "ROLLBACK");
@@ -35,25 +35,27 @@ final class SqlSession implements AutoCloseable {
     private SessionMemory.Account account = SessionMemory.unlimited();
     private final ClientPace pace = new ClientPace();
     private Memory memory = new Memory(0, 0);
-    private @Nullable Transcript transcript; // of the transaction that is open
-    private @Nullable Savepoints savepoints; // where it did not begin by BEGIN
+    private @Nullable Transcript transcript; // null outside a transaction
+    private @Nullable Savepoints savepoints; // set only if the transaction began with SAVEPOINT
     private long readSequence = Turn.NOWHERE;
     private boolean readOnly;
     private boolean withoutKeys;
     private boolean whole;
     private String chargedSql = ""; // a batch holds its SQL string once
-    private @Nullable ReadConnection<SqlReader> snapshot; // of the transaction that is open
-    private final List<UnreadRows> unread = new ArrayList<>(); // on the snapshot
-    private int queries; // of transactions that only read: each draws numbers of its own
+    private @Nullable ReadConnection<SqlReader> snapshot; // the open transaction's read connection
+    private final List<UnreadRows> unread = new ArrayList<>(); // open cursors on the snapshot
+    private int queries; // counts read-only queries, so that each gets different random numbers
     private final EndableWait waits = new EndableWait();
     private final Object asking = new Object();
-    private @Nullable SqlReader asked; // runs a query for this session, or did last; guarded by asking
+    private @Nullable SqlReader asked; // the reader that cancel() interrupts; guarded by asking
     private volatile @Nullable Turn turn;
 
     /**
-     * @param barrier is asked before what a read sees is fixed
+     * Creates a session.
+     *
+     * @param barrier awaited before a read takes its snapshot
      * @param millis the wall clock
-     * @param seeds numbers that nobody can guess to come twice
+     * @param seeds supplies random seeds that do not repeat
      */
     SqlSession(
             SqlReaders readers,
@@ -73,7 +75,7 @@ final class SqlSession implements AutoCloseable {
         account = charged;
     }
 
-    /** Returns about how much heap the open transaction takes. */
+    /** Returns the approximate heap size of the open transaction, in bytes. */
     long heldBytes() {
         return transcript == null ? 0 : transcript.heldBytes();
     }
@@ -82,22 +84,25 @@ final class SqlSession implements AutoCloseable {
         return transcript != null;
     }
 
-    /** From now on a write is refused, or is not any more. Not while a transaction is open. */
+    /** Sets whether writes are rejected. Must not be called inside a transaction. */
     void setReadOnly(boolean only) {
         readOnly = only;
     }
 
-    /** From now on foreign keys are neither checked nor followed, or are again. Not while a transaction is open. */
+    /** Sets whether foreign key checks and actions are disabled. Must not be called inside a transaction. */
     void setWithoutKeys(boolean without) {
         withoutKeys = without;
     }
 
-    /** Whether transactions read answers to their end from now on, as their client sees them when they are over. */
+    /**
+     * Sets whether results are buffered completely instead of streamed, as needed if the transaction ends before the
+     * client reads them.
+     */
     void readWhole(boolean atOnce) {
         whole = atOnce;
     }
 
-    /** Whether the client is told of the rows that it inserts in the transaction that is open. It is, until this says no. */
+    /** Sets whether the client receives the rowids that it inserts in the open transaction. The default is true. */
     void tellRowids(boolean told) {
         if (transcript != null) {
             transcript.tellRowids(told);
@@ -116,7 +121,7 @@ final class SqlSession implements AutoCloseable {
         waits.run(barrier::awaitWritable);
     }
 
-    /** What a statement wants and gives, without running it. */
+    /** Describes a statement's parameters and columns without running it. */
     Description describe(String sql) throws SqlFailure {
         Turn writing = turn;
         if (writing != null) {
@@ -136,9 +141,9 @@ final class SqlSession implements AutoCloseable {
     }
 
     /**
-     * Runs one statement with one set of parameters after the other, outside of a transaction as one.
+     * Runs a statement once for each parameter set. Outside a transaction, all executions form one transaction.
      *
-     * @throws SqlFailure if one failed; {@link #inTransaction} says whether a transaction goes on
+     * @throws SqlFailure if an execution fails; {@link #inTransaction} tells whether the transaction is still open
      */
     List<SqlResult> execute(String sql, List<List<SqlValue>> parameterSets) throws SqlFailure {
         List<String> first = SqlTokens.first(sql, 1);
@@ -191,7 +196,10 @@ final class SqlSession implements AutoCloseable {
         return results;
     }
 
-    /** A transaction that may write remembers its statements, in order to replay them. */
+    /**
+     * Charges a statement's memory to the session, because a transaction that may write keeps its statements for
+     * replay.
+     */
     private void chargeStatement(String sql, List<List<SqlValue>> parameterSets) throws SqlFailure {
         long bytes = sql.equals(chargedSql) ? 0 : sql.length();
         for (List<SqlValue> parameters : parameterSets) {
@@ -231,7 +239,7 @@ final class SqlSession implements AutoCloseable {
         try {
             Turn writing = turn;
             if (writing == null && snapshot == null && !readOnly && !mayRead(verb) && !SAVEPOINT.contains(verb)) {
-                writing = write(open); // a state to read would be asked for in vain
+                writing = write(open); // skip the read snapshot, which a write would not use
             }
             if (writing == null) {
                 SqlReader reader = snapshot(open).reader();
@@ -249,7 +257,7 @@ final class SqlSession implements AutoCloseable {
             return leader.execute(writing, sql, parameterSets);
         } catch (SqlFailure failure) {
             Turn writing = turn;
-            if (writing != null && leader.isOver(writing)) { // a constraint may have ended it
+            if (writing != null && leader.isOver(writing)) { // a constraint may have rolled it back
                 memory = writing.memory();
                 forget();
             } else if (endsTransaction(failure)) {
@@ -281,13 +289,16 @@ final class SqlSession implements AutoCloseable {
         for (List<SqlValue> parameters : parameterSets) {
             results.add(open.ask(reader, sql, parameters, millis.getAsLong()));
             if (traits.role() == StatementTraits.Role.SAVEPOINT) {
-                readSequence = Turn.NOWHERE; // the writer has to have that savepoint, too
+                readSequence = Turn.NOWHERE; // forces a replay, so that the write connection has the savepoint too
             }
         }
         return results;
     }
 
-    /** In a transaction that only reads nothing has to be asked again, so that no answer has to be kept. */
+    /**
+     * Runs a query with streamed results. A read-only transaction is never replayed, so its results need not be
+     * recorded.
+     */
     private List<SqlResult> query(SqlReader reader, StatementTraits traits, List<List<SqlValue>> parameterSets)
             throws SqlFailure {
         List<SqlResult> results = new ArrayList<>(parameterSets.size());
@@ -302,7 +313,7 @@ final class SqlSession implements AutoCloseable {
         return results;
     }
 
-    /** The next rows of an answer that had more. */
+    /** Reads the next page of a streamed result. */
     List<@Nullable Object[]> read(UnreadRows rows, int rowsMax, long bytesMax) throws SqlFailure {
         SqlReader before = ask(rows.reader());
         try {
@@ -336,7 +347,10 @@ final class SqlSession implements AutoCloseable {
         readers.giveBack(taken);
     }
 
-    /** Who cancels ends the query of {@code reader}, and never that of whoever has the former one now. Returns that. */
+    /**
+     * Sets the reader that {@link #cancel} interrupts, and returns the previous one. This keeps a cancel from hitting a
+     * reader that another session has since borrowed.
+     */
     private @Nullable SqlReader ask(@Nullable SqlReader reader) {
         synchronized (asking) {
             SqlReader before = asked;
@@ -345,7 +359,9 @@ final class SqlSession implements AutoCloseable {
         }
     }
 
-    /** The first write: what was read so far is checked when the turn comes. */
+    /**
+     * Turns the transaction into a write transaction. Its earlier reads are validated when it acquires the write lock.
+     */
     private Turn write(Transcript open) throws SqlFailure {
         requireWritable();
         Turn taken = turn(open);
@@ -392,7 +408,7 @@ final class SqlSession implements AutoCloseable {
         }
     }
 
-    /** What a query gives outside of a transaction; null for something that is none. */
+    /** Runs a query in auto-commit mode. Returns null if the statement is not a query. */
     private @Nullable List<SqlResult> answer(Transcript only, String sql, List<List<SqlValue>> parameterSets)
             throws SqlFailure {
         ReadConnection<SqlReader> taken = take(only);
@@ -428,7 +444,11 @@ final class SqlSession implements AutoCloseable {
         }
     }
 
-    /** @param immediate waits for the writer at once: it may wait long, and meets no conflict later */
+    /**
+     * Begins a transaction.
+     *
+     * @param immediate whether to acquire the write lock now; that may take long, but avoids later conflicts
+     */
     void begin(boolean immediate) throws SqlFailure {
         if (transcript != null) {
             throw SqlFailure.ofStatement(1, "cannot start a transaction within a transaction");
@@ -449,9 +469,9 @@ final class SqlSession implements AutoCloseable {
     }
 
     /**
-     * Keeps what the transaction did; nothing to do where there is none.
+     * Commits the transaction, if one is open.
      *
-     * @throws SqlFailure a conflict: nothing was kept; or the outcome is unknown
+     * @throws SqlFailure on a conflict (the transaction was rolled back), or if the outcome is unknown
      */
     void commit() throws SqlFailure {
         Turn writing = turn;
@@ -466,9 +486,9 @@ final class SqlSession implements AutoCloseable {
     }
 
     /**
-     * Keeps nothing of the transaction; nothing to do where there is none.
+     * Rolls back the transaction, if one is open.
      *
-     * @throws SqlFailure a conflict: it had read what was lost afterwards
+     * @throws SqlFailure a conflict, if the transaction read data of a commit group that was then not committed
      */
     void rollback() throws SqlFailure {
         Turn writing = turn;
@@ -489,7 +509,10 @@ final class SqlSession implements AutoCloseable {
         endSnapshot();
     }
 
-    /** Ends the statement that another thread runs or waits for here; its transaction goes on without it. */
+    /**
+     * Cancels the statement that another thread is running or waiting for in this session. The transaction remains
+     * open.
+     */
     void cancel() {
         Turn writing = turn;
         waits.end();
@@ -503,7 +526,10 @@ final class SqlSession implements AutoCloseable {
         }
     }
 
-    /** Keeps nothing of what is open, and waits for nobody: whoever was here does not hear what became of what was read. */
+    /**
+     * Rolls back any open transaction without waiting. Unlike {@link #rollback}, does not report whether the data it
+     * read was committed.
+     */
     @Override
     public void close() throws SqlFailure {
         Turn writing = turn;

@@ -5,7 +5,9 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import org.sqlite.SQLiteConnection;
 
-/** A client's tables are its own affair: only the one that says how far the database is is made here. */
+/**
+ * The internal schema of an SQL database: only the table with the applied position. Clients create all other tables.
+ */
 final class SqlTables implements Tables<SqlReader> {
     @Override
     public void create(Connection connection) throws SQLException {

@@ -18,14 +18,16 @@ import org.sqlite.SQLiteConnection;
 import org.sqlite.SQLiteLimits;
 
 /**
- * The one connection that changes a database, set up alike on every member: what it runs has the same effect everywhere. Not
- * thread-safe, but for {@link #interrupt}.
+ * The single write connection of a database. It is configured identically on every member, so that statements have the
+ * same effect. Not thread-safe, except for {@link #interrupt} and the methods that say so.
  */
 final class SqlWriter implements AutoCloseable {
-    /** Of one value or row, whatever a function makes of others. */
+    /** The maximum size of one value or row, including values that functions compute. */
     static final int VALUE_BYTES_MAX = 64 << 20;
 
-    /** Some milliseconds of work. */
+    /**
+     * The number of SQLite bytecode instructions between two calls of the progress handler: a few milliseconds of work.
+     */
     static final int INSTRUCTIONS_BETWEEN_LOOKS = 100_000;
 
     private static final String SAVEPOINT = RoundTable.NAME;
@@ -40,7 +42,10 @@ final class SqlWriter implements AutoCloseable {
     private static final String INSERTED = "temp." + RoundTable.NAME + "_inserted";
     private static final String CHANGED = "temp." + RoundTable.NAME + "_changed";
 
-    /** Whoever asks wants to know whether there were any; for more there would have to be as many rows. */
+    /**
+     * The cap on the restored value of {@code changes()}. Restoring it takes that many row changes, and callers mostly
+     * test only for zero.
+     */
     private static final long CHANGES_RECALLED_MAX = 1_000_000;
 
     private final SQLiteConnection connection;
@@ -54,19 +59,24 @@ final class SqlWriter implements AutoCloseable {
     private final PreparedStatement lastRowid;
     private final PreparedStatement pages;
     private final long pageBytes;
-    private @Nullable Boolean deferredKeys; // null where the schema may have changed
-    private boolean schemaChanges; // maybe, in what is not committed
+    private @Nullable Boolean deferredKeys; // null if the schema may have changed
+    private boolean schemaChanges; // the open transaction may have changed the schema
     private boolean keys = true;
     private volatile boolean unwanted;
-    private long begunNanos; // the client's statement
-    private boolean interruptible; // written by who writes, under the lock of circumstances
-    private boolean repeatable; // written by who writes
-    private @Nullable Supplier<@Nullable WriteRefusal> growing; // the same
-    private @Nullable WriteRefusal refusal; // the same
-    private @Nullable FileLimit fileLimit; // of statements that may grow
+    private long begunNanos; // start of the client's statement
+    private boolean interruptible; // written by the write lock's holder, synchronized on circumstances
+    private boolean repeatable; // written by the write lock's holder
+    private @Nullable Supplier<@Nullable WriteRefusal> growing; // written by the write lock's holder
+    private @Nullable WriteRefusal refusal; // written by the write lock's holder
+    private @Nullable FileLimit fileLimit; // limits statements that may grow the file
     private volatile boolean ending;
 
-    /** @param connection of a database that has the table of {@link RoundTable}; is closed by its owner, after this */
+    /**
+     * Configures a write connection.
+     *
+     * @param connection a connection to a database that has the {@link RoundTable}; the caller closes it after this
+     *     object
+     */
     SqlWriter(SQLiteConnection connection) throws SQLException {
         this.connection = connection;
         connection.setLimit(SQLiteLimits.SQLITE_LIMIT_ATTACHED, 0);
@@ -88,8 +98,8 @@ final class SqlWriter implements AutoCloseable {
     }
 
     /**
-     * Has all of this process's databases sort beside {@code file} what is large: elsewhere there may be no room, or only memory.
-     * Operators decide otherwise by {@code SQLITE_TMPDIR}.
+     * Puts SQLite's temporary files, for the whole process, in the directory of {@code file}. The default location may
+     * be small or in memory. Operators can override this with {@code SQLITE_TMPDIR}.
      */
     static void sortBeside(Path file, SQLiteConnection connection) throws SQLException {
         Path directory = file.toAbsolutePath().getParent();
@@ -100,11 +110,11 @@ final class SqlWriter implements AutoCloseable {
         }
     }
 
-    /** Settings that every connection has, on every member: some change what statements do. */
+    /** Applies the settings that every connection on every member must have, since some of them affect results. */
     static void settle(SQLiteConnection connection) throws SQLException {
         execute(connection, "PRAGMA foreign_keys = ON");
         execute(connection, "PRAGMA recursive_triggers = OFF");
-        execute(connection, "PRAGMA temp_store = FILE"); // an index may be larger than a member's memory
+        execute(connection, "PRAGMA temp_store = FILE"); // sorting an index may need more than the available memory
         execute(connection, "PRAGMA synchronous = NORMAL");
     }
 
@@ -132,12 +142,16 @@ final class SqlWriter implements AutoCloseable {
         position.write(reached);
     }
 
-    /** @param withoutKeys whether foreign keys are neither checked nor followed up to the end */
+    /**
+     * Begins a write transaction.
+     *
+     * @param withoutKeys whether foreign key checks and actions are disabled in it
+     */
     void begin(boolean withoutKeys) throws SQLException {
         if (withoutKeys == keys) {
             execute(connection, "PRAGMA foreign_keys = " + (withoutKeys ? "OFF" : "ON"));
             keys = !withoutKeys;
-            classifier.schemaChanged(); // their checks are part of what a statement does
+            classifier.schemaChanged(); // foreign key checks are compiled into the statements
         }
         begin();
     }
@@ -151,7 +165,9 @@ final class SqlWriter implements AutoCloseable {
         schemaChanges = false;
     }
 
-    /** Whether SQLite has rolled back by itself. Where it has, a new transaction is open now. */
+    /**
+     * Returns whether SQLite has rolled back the transaction on its own. If so, a new transaction is open afterwards.
+     */
     boolean beginsAgain() {
         try {
             begin();
@@ -161,9 +177,9 @@ final class SqlWriter implements AutoCloseable {
         }
     }
 
-    /** Undoes the open transaction, if SQLite has not done so itself. */
+    /** Rolls back the open transaction, unless SQLite already has. */
     void rollback() {
-        liftFileLimit(); // what runs again had its room
+        liftFileLimit(); // a replay must not fail on the size limit
         try {
             run("ROLLBACK", List.of(), Answers.UNREAD);
         } catch (SQLException e) {
@@ -171,12 +187,15 @@ final class SqlWriter implements AutoCloseable {
                 throw StorageException.of("rolling back", e);
             }
         }
-        if (schemaChanges) { // and may again: what is undone may be repeated next
+        if (schemaChanges) { // the flag stays set, because a replay may change the schema again
             schemaChanged();
         }
     }
 
-    /** Begins a part that can be undone by itself. On every member alike: some virtual tables write at each savepoint. */
+    /**
+     * Opens the savepoint that encloses one client transaction. Followers open it too, because some virtual tables
+     * write at each savepoint.
+     */
     void savepoint() throws SQLException {
         run("SAVEPOINT " + SAVEPOINT, List.of(), Answers.UNREAD);
     }
@@ -190,7 +209,7 @@ final class SqlWriter implements AutoCloseable {
         release();
     }
 
-    /** Statements may mean something else now, and once more if the open transaction is undone. */
+    /** Invalidates everything cached about the schema, now and again if the open transaction is rolled back. */
     void schemaChanged() {
         schemaChanges = true;
         deferredKeys = null;
@@ -198,10 +217,10 @@ final class SqlWriter implements AutoCloseable {
         stack.invalidate();
     }
 
-    /** Runs one statement with one set of parameters, to its end. */
+    /** Runs a statement to completion with one set of parameters. */
     void run(String sql, List<SqlValue> parameters, Answers answers) throws SQLException {
         if (sql.equals(StatementClassifier.VACUUM)) {
-            execute(connection, sql); // it would give one page back with each row that is asked for
+            execute(connection, sql); // run as a query, it would free only one page for each row fetched
         } else {
             statements.run(sql, parameters, answers);
         }
@@ -211,22 +230,26 @@ final class SqlWriter implements AutoCloseable {
         return statements.describe(traits(sql));
     }
 
-    /** @throws SqlFailure where {@code values} is not the number of parameters that the statement has */
+    /**
+     * Checks the number of parameter values.
+     *
+     * @throws SqlFailure if it differs from the statement's parameter count
+     */
     void requireParameters(StatementTraits traits, List<SqlValue> values) throws SqlFailure {
         statements.requireParameters(traits, values);
     }
 
-    /** How many rows the last {@code INSERT}, {@code UPDATE} or {@code DELETE} changed. */
+    /** Returns the number of rows that the last {@code INSERT}, {@code UPDATE} or {@code DELETE} changed. */
     long changes() throws SQLException {
         return connection.getDatabase().changes();
     }
 
-    /** How many rows this connection has changed, with those of triggers. */
+    /** Returns the total number of rows that this connection has changed, including changes by triggers. */
     long totalChanges() throws SQLException {
         return connection.getDatabase().total_changes();
     }
 
-    /** Of all pages, in the file or still in the WAL. */
+    /** Returns the total size of all pages, whether in the database file or still in the WAL. */
     long bytes() throws SQLException {
         try (ResultSet row = pages.executeQuery()) {
             return row.getLong(1) * pageBytes;
@@ -240,8 +263,9 @@ final class SqlWriter implements AutoCloseable {
     }
 
     /**
-     * Has {@code last_insert_rowid()} and {@code changes()} say what a session has in mind: this connection is everybody's. As
-     * SQLite has no call for it, rows come and go in tables that nobody sees.
+     * Restores a session's values of {@code last_insert_rowid()} and {@code changes()} on this shared connection.
+     * SQLite has no API for that, so rows are inserted into and deleted from hidden temporary tables. Does nothing if
+     * {@code memory} is null.
      */
     void recall(SqlStatement.@Nullable Memory memory) throws SQLException {
         if (memory == null) {
@@ -261,7 +285,10 @@ final class SqlWriter implements AutoCloseable {
         run("DELETE FROM " + CHANGED, List.of(), Answers.UNREAD);
     }
 
-    /** Ends a client's statement that runs for longer: the other members would take as long for it. */
+    /**
+     * Sets the timeout for clients' statements. It is needed because followers take as long as the leader to run a
+     * statement.
+     */
     void limitStatements(long nanos) throws SQLException {
         ProgressHandler.setHandler(connection, INSTRUCTIONS_BETWEEN_LOOKS, new ProgressHandler() {
             @Override
@@ -280,12 +307,16 @@ final class SqlWriter implements AutoCloseable {
         return refusal != null;
     }
 
-    /** @param limit of the file, for statements that may make it longer */
+    /** Sets the file size limit for statements that may grow the database. */
     void limitFile(FileLimit limit) {
         fileLimit = limit;
     }
 
-    /** @param asked while a statement runs that may write much, and is ended where it is refused by then; null for none */
+    /**
+     * Starts or ends the space checks for a client's statement that may grow the database.
+     *
+     * @param asked polled while the statement runs, which is aborted if a rejection is returned; null to end the checks
+     */
     void setGrowing(@Nullable Supplier<@Nullable WriteRefusal> asked) {
         growing = asked;
         refusal = null;
@@ -302,7 +333,10 @@ final class SqlWriter implements AutoCloseable {
         }
     }
 
-    /** Why that failed, where it was for want of room; else null. */
+    /**
+     * Returns the rejection that caused {@code failure}, such as a full disk or an exceeded quota, or null if it had
+     * another cause.
+     */
     @Nullable WriteRefusal refusal(SqlFailure failure) {
         if (failure.kind() == SqlFailure.Kind.CANCELLED) {
             return refusal;
@@ -310,12 +344,13 @@ final class SqlWriter implements AutoCloseable {
         if (growing == null || !SqliteError.isFull(failure.code())) {
             return null;
         }
-        return isRefused() || fileLimit == null ? refusal : fileLimit.refusal(); // a full disk says more
+        // report a full disk in preference to the quota
+        return isRefused() || fileLimit == null ? refusal : fileLimit.refusal();
     }
 
     /**
-     * Whether what runs from now on comes again from the log: then nobody who ends this waits for it. It ends by itself where the disk
-     * has no room for it.
+     * Sets whether the following statements come from the log and so can be replayed. Such statements are aborted if
+     * the database closes or the disk is full.
      */
     void setRepeatable(boolean again) {
         repeatable = again;
@@ -326,17 +361,23 @@ final class SqlWriter implements AutoCloseable {
         }
     }
 
-    /** Whether the disk has no room any more for what the log brings. */
+    /** Returns whether the disk is too full to continue applying log entries. */
     boolean isDiskSpent() {
         return fileLimit != null && fileLimit.isDiskSpent();
     }
 
-    /** Nothing is kept from now on of what comes again. Any thread. */
+    /**
+     * Aborts the application of log entries from now on, because the database is closing. May be called from any
+     * thread.
+     */
     void end() {
         ending = true;
     }
 
-    /** Whether what runs from now on may be interrupted: what others wait for may not. */
+    /**
+     * Sets whether the following statement may be interrupted, and starts its timeout. Only a client's own statement
+     * may be; replays and commits may not.
+     */
     void setInterruptible(boolean may) {
         begunNanos = System.nanoTime();
         synchronized (circumstances) {
@@ -344,7 +385,7 @@ final class SqlWriter implements AutoCloseable {
         }
     }
 
-    /** Whether nobody wants any more what the open transaction does. Any thread. */
+    /** Sets whether the open SQLite transaction is about to be discarded. May be called from any thread. */
     void setUnwanted(boolean now) {
         unwanted = now;
     }
@@ -357,7 +398,10 @@ final class SqlWriter implements AutoCloseable {
         return unwanted;
     }
 
-    /** Ends a client's statement that runs, if one does. SQLite may answer with a rollback of everything. Any thread. */
+    /**
+     * Interrupts the running client statement, if any. SQLite may then roll back the whole transaction. May be called
+     * from any thread.
+     */
     void interrupt() throws SQLException {
         synchronized (circumstances) {
             if (interruptible) {
@@ -366,7 +410,7 @@ final class SqlWriter implements AutoCloseable {
         }
     }
 
-    /** The client's tables by name, quoted as it has to be. */
+    /** Returns the quoted names of the user's tables, sorted by name. */
     List<String> tables() throws SqlFailure {
         Answers.Kept names = new Answers.Kept();
         try {
@@ -380,7 +424,7 @@ final class SqlWriter implements AutoCloseable {
                 : rows.rows().stream().map(row -> String.valueOf(row[0])).toList();
     }
 
-    /** Whether there may be constraints that wait for the commit. */
+    /** Returns whether the schema may have deferred constraints. */
     boolean hasDeferredKeys() throws SQLException {
         Boolean known = deferredKeys;
         if (known == null) {

@@ -5,13 +5,16 @@ import org.sqlite.SQLiteErrorCode;
 import org.sqlite.SQLiteException;
 
 /**
- * What SQLite said to a statement that failed.
+ * The error that SQLite reported for a statement.
  *
- * @param code its extended result code
- * @param message its own words, without the driver's around them
+ * @param code the extended result code
+ * @param message SQLite's message, without the text that sqlite-jdbc adds
  */
 record SqliteError(int code, String message) {
-    /** A virtual table found its content to contradict itself, which clients can bring about: no damage of the file. */
+    /**
+     * {@code SQLITE_CORRUPT_VTAB}: a virtual table's content is inconsistent. Clients can cause this, so it is not file
+     * corruption.
+     */
     private static final int CORRUPT_VIRTUAL_TABLE = 267;
 
     /** SQLite's message for {@code SQLITE_TOOBIG}. A function written in Java can set an error's message, but not its code. */
@@ -33,8 +36,8 @@ record SqliteError(int code, String message) {
     }
 
     /**
-     * Whether it is about this machine, not about the statement: other members may fare better. SQLite may have rolled back the
-     * whole transaction then.
+     * Returns whether the error is specific to this machine rather than the statement, so that other members might
+     * succeed. SQLite may have rolled back the whole transaction after such an error.
      */
     boolean isMachines() {
         if (code == CORRUPT_VIRTUAL_TABLE) {
@@ -56,7 +59,7 @@ record SqliteError(int code, String message) {
         };
     }
 
-    /** Whether a file may not grow any more, by a limit or for want of room on the disk. */
+    /** Returns whether a file cannot grow, because of a size limit or a full disk. */
     boolean isFull() {
         return isFull(code);
     }

@@ -15,18 +15,25 @@ import org.sqlite.core.Codes;
 import org.sqlite.core.CoreStatement;
 
 /**
- * Keeps SQLite from overflowing the native stack. A <i>shallow</i> statement fits the 80 KiB that the JVM leaves for native code on any thread, so an
- * embedding application runs it without a thread switch. All other work runs on a {@link LargeStack}, and what would not fit there is rejected.
+ * A guard against native stack overflows in SQLite. A <i>shallow</i> statement fits the 80 KiB that the JVM leaves for
+ * native code on any thread, so an embedding application runs it without a thread switch. All other work runs on a
+ * {@link LargeStack}, and statements that would not fit there are rejected.
  *
  * <p>Belongs to one connection; not thread-safe.
  */
 final class StackGuard {
-    /** In {@link Nesting#levels}, as are the next two limits. Applies to a statement, and to each table or index that it uses. */
+    /**
+     * The maximum depth of a shallow statement, and of each table or index that it uses. Measured in
+     * {@link Nesting#levels}, as are the next two limits.
+     */
     static final int SHALLOW_LEVELS_MAX = 32;
 
     static final int STATEMENT_LEVELS_MAX = 10_000;
 
-    /** For all views together, which may be nested in each other, plus the deepest other object. */
+    /**
+     * The maximum depth of the schema: the sum over all views, which may be nested in each other, plus the deepest
+     * other object.
+     */
     static final int SCHEMA_LEVELS_MAX = 40_000;
 
     private static final int CACHED_MAX = 256;

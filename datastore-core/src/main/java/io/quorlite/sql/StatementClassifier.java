@@ -14,14 +14,17 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Tells what statements do, and refuses those that cannot do the same on every member. SQLite is asked once for each text, until
- * the schema changes. Belongs to one connection; not thread-safe.
+ * Determines the traits of statements, and rejects those that cannot be replicated deterministically. Results are
+ * cached by SQL string until the schema changes. Belongs to one connection; not thread-safe.
  */
 final class StatementClassifier {
-    /** What {@code VACUUM} becomes: a real one may number rows anew, each member in its own way. */
+    /** The statement that runs in place of {@code VACUUM}, which could renumber rowids differently on each member. */
     static final String VACUUM = "PRAGMA incremental_vacuum";
 
-    /** Divided among the values that a statement computes at once, down to {@link #VALUE_BYTES_MIN} each. */
+    /**
+     * The memory budget that is divided among the values a statement computes at once, down to {@link #VALUE_BYTES_MIN}
+     * each.
+     */
     private static final int COMPUTED_BYTES_MAX = 512 << 20;
 
     private static final int VALUE_BYTES_MIN = 256 << 10;
@@ -31,7 +34,7 @@ final class StatementClassifier {
 
     private static final Set<String> ROW_VERBS = Set.of("INSERT", "REPLACE", "UPDATE", "DELETE", "WITH");
 
-    /** Functions that tell of the program or the connection. */
+    /** Functions whose result depends on the SQLite build or on the connection. */
     private static final List<String> LOCAL_FUNCTIONS = List.of(
             "total_changes",
             "sqlite_version",
@@ -61,19 +64,21 @@ final class StatementClassifier {
         this.connection = connection;
     }
 
-    /** Returns whether {@link #traits} can answer without SQLite. */
+    /** Returns whether the traits of {@code sql} are cached. */
     boolean isKnown(String sql) {
         return known.containsKey(sql);
     }
 
-    /** Statements may mean something else now. */
+    /** Clears the cache, because a schema change can change what statements do. */
     void schemaChanged() {
         known.clear();
     }
 
     /**
-     * @param sql one statement
-     * @throws SqlFailure if SQLite does not understand it, or a replicated database does not do it
+     * Returns the traits of a statement.
+     *
+     * @param sql a single statement
+     * @throws SqlFailure if SQLite cannot prepare it, or a replicated database does not support it
      */
     StatementTraits traits(String sql) throws SqlFailure {
         StatementTraits traits = known.get(sql);
@@ -118,7 +123,10 @@ final class StatementClassifier {
         }
     }
 
-    /** Where SQLite does not take the other text, as rows of a view have no number, the first one stays. */
+    /**
+     * Rewrites a query to hide internal objects. Keeps the original if the rewritten query is invalid, for example
+     * because views have no rowid.
+     */
     private StatementTraits withoutOwnNames(String sql, StatementTraits traits) {
         String shown = OwnNames.hidden(sql);
         if (shown.equals(sql)) {
@@ -160,7 +168,7 @@ final class StatementClassifier {
                 if (!pragma.isLeft() && !pragma.asksFor(answer(question))) {
                     throw pragma.refusal();
                 }
-                // The one that answers with what is set.
+                // Only journal_mode returns its value when it is assigned.
                 yield StatementTraits.of(pragma.name().equals("journal_mode") ? Role.QUERY : Role.NOTHING, question);
             }
         };
@@ -173,7 +181,7 @@ final class StatementClassifier {
         }
     }
 
-    /** Asks what another statement would do. SQLite runs a PRAGMA even so. */
+    /** Classifies an {@code EXPLAIN} statement. Rejects it for a {@code PRAGMA}, which SQLite would execute anyway. */
     private static StatementTraits explaining(String sql, List<String> words) throws SqlFailure {
         int explained = words.size() > 1 && words.get(1).equalsIgnoreCase("QUERY") ? 3 : 1;
         if (words.size() > explained && words.get(explained).equalsIgnoreCase("PRAGMA")) {
@@ -191,7 +199,8 @@ final class StatementClassifier {
         if (transaction != null) {
             return StatementTraits.of(transaction, sql);
         }
-        if (program.writesTemp() && !verb.equals("ALTER")) { // which looks everywhere for what it renames
+        if (program.writesTemp() && !verb.equals("ALTER")) {
+            // ALTER also searches the temp schema for the renamed object
             throw SqlFailure.refused("temporary tables live on one connection; use a table, or WITH");
         }
         String savepoint = program.savepoint();

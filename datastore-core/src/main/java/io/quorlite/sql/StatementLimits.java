@@ -42,7 +42,10 @@ final class StatementLimits {
         return account;
     }
 
-    /** Sets the size of all temporary files of the process above which this connection's statements may not write. */
+    /**
+     * Sets the total size of the process's temporary files above which this connection's statements may not write to
+     * them.
+     */
     void limitTempFiles(LongSupplier bytesMax) {
         tempBytesMax = bytesMax;
     }
@@ -51,7 +54,11 @@ final class StatementLimits {
         return tempBytesMax.getAsLong();
     }
 
-    /** @param valueBytes see {@link StatementTraits#valueBytesMax} */
+    /**
+     * Starts enforcing the limits for one statement.
+     *
+     * @param valueBytes see {@link StatementTraits#valueBytesMax}
+     */
     void begin(int valueBytes) throws SQLException {
         valueBytesMax = valueBytes;
         if (valueBytes < SqlWriter.VALUE_BYTES_MAX) {
@@ -119,7 +126,7 @@ final class StatementLimits {
         return run;
     }
 
-    /** Returns true, and counts as not watched, if no statement has run since the previous call. */
+    /** Marks this connection as unwatched and returns true if no statement has run since the previous call. */
     synchronized boolean unwatchIfIdle() {
         watched = recent || run != null;
         recent = false;

@@ -6,26 +6,26 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends what a session runs after some time, and again until it has ended: SQLite forgets an interrupt that comes between two
- * statements. The timer is asked once for many short calls: it looks when the first of them would be over, and finds another.
- * Thread-safe; one call at a time.
+ * The timeout of a session's calls. After the deadline it cancels the call repeatedly until it ends, because SQLite
+ * ignores an interrupt between two statements. One timer task serves many short calls: it fires at the first call's
+ * deadline and reschedules itself for the current call. Thread-safe; supports one call at a time.
  */
 final class StatementTimeout implements AutoCloseable {
     private static final long AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private final ScheduledExecutorService timer;
     private final Runnable cancel;
-    private @Nullable ScheduledFuture<?> look; // the next; guarded by this, as is what follows
+    private @Nullable ScheduledFuture<?> look; // the next check; guarded by this, as are the fields below
     private long lookNanos;
-    private long endNanos; // of the call that runs
-    private boolean limited; // whether one runs that has an end
+    private long endNanos; // deadline of the running call
+    private boolean limited; // whether a call with a timeout is running
 
     StatementTimeout(ScheduledExecutorService timer, Runnable cancel) {
         this.timer = timer;
         this.cancel = cancel;
     }
 
-    /** A call begins that may take so long. */
+    /** Starts the timeout for a call. */
     synchronized void begin(int millis) {
         limited = true;
         endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
@@ -34,7 +34,7 @@ final class StatementTimeout implements AutoCloseable {
         }
     }
 
-    /** It is over. When this returns, nobody is interrupted any more. */
+    /** Ends the timeout. No cancellation happens after this method returns. */
     synchronized void end() {
         limited = false;
     }
@@ -48,7 +48,7 @@ final class StatementTimeout implements AutoCloseable {
     private synchronized void look() {
         look = null;
         if (!limited) {
-            return; // the next one asks again
+            return; // the next call schedules a new check
         }
         long now = System.nanoTime();
         if (endNanos - now > 0) {
@@ -59,7 +59,7 @@ final class StatementTimeout implements AutoCloseable {
         }
     }
 
-    /** The session is over: the timer forgets it. */
+    /** Cancels the scheduled check. */
     @Override
     public synchronized void close() {
         if (look != null) {

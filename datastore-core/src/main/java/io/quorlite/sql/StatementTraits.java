@@ -1,19 +1,19 @@
 package io.quorlite.sql;
 
 /**
- * What a statement does, as {@link StatementClassifier} knows it.
+ * The properties of a statement, as determined by {@link StatementClassifier}.
  *
- * @param sql what is to run; for a few statements it is not what was asked
- * @param counts whether it tells how many rows it changed: an {@code INSERT}, {@code UPDATE} or {@code DELETE}
- * @param timeless the functions that must not ask for the present in it, as {@link TimeFunction#bit}s
- * @param asksSession whether {@code last_insert_rowid()} or {@code changes()} are in it
- * @param rowid what it does to the answer of {@code last_insert_rowid()}
- * @param mayFailHalfway whether a constraint may leave rows behind: {@code OR FAIL} and its like
- * @param changesSchema whether statements may mean something else afterwards, or run in another way
- * @param defersConstraints whether from it on constraints may be checked by the commit alone
+ * @param sql the SQL to run, which for a few statements is a rewrite of the client's
+ * @param counts whether it reports a changed-row count, as {@code INSERT}, {@code UPDATE} and {@code DELETE} do
+ * @param timeless the functions that must not read the current time in it, as a mask of {@link TimeFunction#bit}s
+ * @param asksSession whether it calls {@code last_insert_rowid()} or {@code changes()}
+ * @param rowid its effect on {@code last_insert_rowid()}
+ * @param mayFailHalfway whether it can fail and still keep earlier row changes, as with {@code OR FAIL}
+ * @param changesSchema whether it can change the meaning or the plan of later statements
+ * @param defersConstraints whether it can cause constraints to be checked only at commit
  * @param writesVirtualTable whether the statement or one of its triggers writes to a virtual table
- * @param valueBytesMax the limit for one value or row when a client runs the statement. SQLite cannot be interrupted between two expressions, so
- *     only this limit bounds the memory of a statement with many of them
+ * @param valueBytesMax the limit for one value or row when a client runs the statement. SQLite cannot be interrupted
+ *     between two expressions, so only this limit bounds the memory of a statement with many of them
  */
 record StatementTraits(
         Role role,
@@ -27,25 +27,31 @@ record StatementTraits(
         boolean defersConstraints,
         boolean writesVirtualTable,
         int valueBytesMax) {
-    /** What becomes of it. */
+    /** The kind of statement, which determines how it is run. */
     enum Role {
         QUERY,
         WRITE,
-        /** {@code SAVEPOINT}, {@code RELEASE}, {@code ROLLBACK TO}: part of a transaction, without a change of its own. */
+        /**
+         * {@code SAVEPOINT}, {@code RELEASE} or {@code ROLLBACK TO}: replicated with its transaction, but not itself a
+         * change.
+         */
         SAVEPOINT,
-        /** {@code ANALYZE} without a name, which goes through the tables in an order that a restart changes. */
+        /**
+         * {@code ANALYZE} of all tables. It is run table by table, because SQLite's own order can change after a
+         * restart.
+         */
         ANALYZE_ALL,
         BEGIN,
         COMMIT,
         ROLLBACK,
-        /** Has nothing to do. */
+        /** An empty statement or an ignored pragma. */
         NOTHING
     }
 
-    /** What becomes of {@code last_insert_rowid()}. */
+    /** A statement's effect on {@code last_insert_rowid()}. */
     enum Rowid {
         STAYS,
-        /** It says a row of this statement's where that changed one. */
+        /** The statement sets the value if it changes any row. */
         SET,
         DEPENDS
     }
@@ -55,7 +61,7 @@ record StatementTraits(
                 role, sql, false, 0, false, Rowid.STAYS, false, false, false, false, SqlWriter.VALUE_BYTES_MAX);
     }
 
-    /** The same about another text. */
+    /** Returns a copy of these traits with a different SQL string. */
     StatementTraits as(String text) {
         return new StatementTraits(
                 role,
@@ -71,12 +77,15 @@ record StatementTraits(
                 valueBytesMax);
     }
 
-    /** Whether SQLite does it, or a part of it, already when it prepares it: then it must not be prepared for a look at it. */
+    /**
+     * Returns whether preparing the statement already has side effects, so that it must not be prepared just to
+     * describe it.
+     */
     boolean isDoneWhenPrepared() {
         return role == Role.WRITE && Pragma.isOne(sql);
     }
 
-    /** Whether all members run it. */
+    /** Returns whether the statement goes into the log and runs on all members. */
     boolean isReplicated() {
         return role == Role.WRITE || role == Role.SAVEPOINT;
     }

@@ -3,7 +3,7 @@ package io.quorlite.sql;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** SQLite's functions of date and time. */
+/** SQLite's date and time functions. */
 enum TimeFunction {
     DATE,
     TIME,
@@ -13,7 +13,9 @@ enum TimeFunction {
     STRFTIME,
     TIMEDIFF;
 
-    /** In the log: the order of these constants stays. */
+    /**
+     * Returns this function's bit in a mask. Masks are stored in the Raft log, so the constants must not be reordered.
+     */
     int bit() {
         return 1 << ordinal();
     }
@@ -22,7 +24,7 @@ enum TimeFunction {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** The first argument that is a time; those after it say what is done with it. */
+    /** Returns the index of the time value argument. The arguments after it are modifiers. */
     int timeArgument() {
         return this == STRFTIME ? 1 : 0;
     }

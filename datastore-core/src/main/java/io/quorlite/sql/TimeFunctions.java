@@ -10,8 +10,8 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Date and time as SQLite has them, but with the statement's time for the machine's. What is not about the present SQLite
- * answers unchanged. Not thread-safe.
+ * Implementations of SQLite's date and time functions that use the statement's timestamp instead of the system clock.
+ * They substitute it for {@code 'now'} and delegate to SQLite's built-ins. Not thread-safe.
  */
 final class TimeFunctions {
     private static final DateTimeFormatter SQLITE =
@@ -42,7 +42,10 @@ final class TimeFunctions {
         return sqlite.call(function.sqlName(), arguments.toArray());
     }
 
-    /** {@code CURRENT_TIMESTAMP} and its like, which SQLite itself keeps out of indexes. */
+    /**
+     * Evaluates {@code CURRENT_TIMESTAMP}, {@code CURRENT_DATE} or {@code CURRENT_TIME}. SQLite itself rejects these in
+     * indexes.
+     */
     @Nullable Object current(TimeFunction function) throws SQLException {
         return sqlite.call(function.sqlName(), text());
     }
@@ -50,7 +53,7 @@ final class TimeFunctions {
     private void addTime(TimeFunction function, String text, List<@Nullable Object> arguments) throws SqlFailure {
         switch (text.toLowerCase(Locale.ROOT)) {
             case "now" -> arguments.add(present(function));
-            case "subsec", "subsecond" -> { // the present, too, and to the millisecond
+            case "subsec", "subsecond" -> { // also means 'now', with millisecond precision
                 arguments.add(present(function));
                 arguments.add(text);
             }

@@ -8,8 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A transaction of a round as it runs on a member, the leader or another: within a savepoint of its own, its statements with
- * their own time and chance, each answer folded into the hash.
+ * The execution of one transaction of a commit group, on the leader or a follower. It runs in its own savepoint, gives
+ * each statement its recorded time and seeded random numbers, and adds each result to the hash.
  */
 final class TransactionRun {
     private final SqlWriter writer;
@@ -26,9 +26,9 @@ final class TransactionRun {
     }
 
     /**
-     * Begins one, and runs what is known of it.
+     * Opens the transaction's savepoint and runs the statements recorded so far.
      *
-     * @param baseHash of all results before it
+     * @param baseHash the hash of all earlier results
      */
     static TransactionRun begin(
             SqlWriter writer, long baseHash, long seed, long roundMillis, List<SqlStatement> statements)
@@ -41,7 +41,7 @@ final class TransactionRun {
         return run;
     }
 
-    /** Runs whole ones. Returns the hash of all results up to the last. */
+    /** Runs complete transactions in order, and returns the result hash after the last one. */
     static long all(SqlWriter writer, long baseHash, long roundMillis, List<SqlTransaction> transactions)
             throws SQLException {
         long hash = baseHash;
@@ -53,21 +53,26 @@ final class TransactionRun {
         return hash;
     }
 
-    /** Of all results up to this one's last. */
+    /** Returns the running hash of all results up to and including this transaction's last statement. */
     long hash() {
         return hash.value();
     }
 
     /**
-     * How a statement went.
+     * The outcome of a statement.
      *
-     * @param changes how many rows it changed, where that belongs to its result
-     * @param error null where it went well
-     * @param undidAll whether SQLite has rolled back all that was open, as {@code OR ROLLBACK} has it; another transaction is open now
+     * @param changes the number of changed rows, or 0 if the statement reports none
+     * @param error the error, or null on success
+     * @param undidAll whether SQLite rolled back its whole transaction, as for {@code OR ROLLBACK}; a new one is then
+     *     open
      */
     record Ended(long changes, @Nullable SqliteError error, boolean undidAll) {}
 
-    /** @throws SQLException if the machine is the reason that it failed: nobody can tell what it did */
+    /**
+     * Runs a statement and adds its outcome to the hash.
+     *
+     * @throws SQLException if it fails for a machine-specific reason, which leaves its effects unknown
+     */
     Ended run(SqlStatement statement, Answers answers) throws SQLException {
         SeededNumbers numbers = SeededNumbers.ofStatement(seed, statements++);
         writer.recall(statement.memory());

@@ -9,11 +9,11 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client asked in a transaction, and a hash of what it was told. Where the same questions get the same answers on a later
- * state, the transaction might as well have begun there. Not thread-safe.
+ * The statements of a client's transaction, and a hash of the results that the client received. If a replay on a later
+ * state gives the same results, the transaction can be serialized at that state. Not thread-safe.
  */
 final class Transcript {
-    /** Of texts and parameters; whoever asks more cannot ask it again. */
+    /** The maximum size of the recorded SQL strings and parameters. A larger transaction cannot be replayed. */
     private static final long BYTES_MAX = 2 * OwnTransaction.BYTES_MAX;
 
     private static final int QUESTION_BYTES = 64;
@@ -29,14 +29,20 @@ final class Transcript {
     private boolean rowids = true;
 
     /**
-     * @param seed of all chance in the transaction
-     * @param memory what the client's earlier transactions left for it
+     * Creates an empty transcript with no memory limit.
+     *
+     * @param seed the seed of all random values in the transaction
+     * @param memory the session's {@code last_insert_rowid()} and {@code changes()} at the start
      */
     Transcript(long seed, Memory memory) {
         this(seed, memory, SessionMemory.unlimited());
     }
 
-    /** @param account is charged for the transaction's statements and results */
+    /**
+     * Creates an empty transcript.
+     *
+     * @param account charged for the transaction's statements and results
+     */
     Transcript(long seed, Memory memory, SessionMemory.Account account) {
         this.account = account;
         this.seed = seed;
@@ -47,7 +53,7 @@ final class Transcript {
         return account;
     }
 
-    /** Returns about how much heap the remembered statements take. */
+    /** Returns the approximate heap size of the recorded statements. */
     long heldBytes() {
         return Math.min(bytes, BYTES_MAX);
     }
@@ -60,7 +66,10 @@ final class Transcript {
         return memory;
     }
 
-    /** Whether its client is told {@link SqlResult#lastRowid} from now on: else it may become another one. */
+    /**
+     * Sets whether the client receives {@link SqlResult#lastRowid} from now on. If not, a replay may produce different
+     * rowids.
+     */
     void tellRowids(boolean told) {
         rowids = told;
     }
@@ -79,25 +88,32 @@ final class Transcript {
         return true;
     }
 
-    /** Whether all of it is remembered. */
+    /** Returns whether all statements were recorded, so that the transaction can be replayed. */
     boolean isWhole() {
         return bytes <= BYTES_MAX;
     }
 
-    /** Something that answers a client's statements. */
+    /** A connection that executes a client's statements. */
     interface Answering {
         StatementTraits traits(String sql) throws SqlFailure;
 
-        /** @param ordinal of the question; the same question draws the same numbers when it is asked again */
+        /**
+         * Executes a statement.
+         *
+         * @param ordinal its position in the transaction, so that a replay generates the same random numbers
+         */
         SqlResult execute(StatementTraits traits, List<SqlValue> parameters, long timeMillis, int ordinal)
                 throws SqlFailure;
     }
 
-    /** Asks, and remembers question and answer. What changed nothing and will not fail again the same way is not remembered. */
+    /**
+     * Executes a statement, and records it with its result or SQL error. Other failures, such as a cancellation, are
+     * not recorded: they change nothing and would not recur in a replay.
+     */
     SqlResult ask(Answering answering, String sql, List<SqlValue> parameters, long timeMillis) throws SqlFailure {
         SqlResult result;
         try {
-            // Looked at again each time: the schema may be another one.
+            // Classify on every execution, because the schema may have changed.
             result = answering.execute(answering.traits(sql), parameters, timeMillis, asked.size());
         } catch (SqlFailure failure) {
             if (failure.kind() == SqlFailure.Kind.STATEMENT) {
@@ -131,9 +147,9 @@ final class Transcript {
     }
 
     /**
-     * Asks everything again.
+     * Replays all recorded statements.
      *
-     * @throws SqlFailure a conflict, where the answers are others
+     * @throws SqlFailure a conflict, if the results differ from the original ones
      */
     void repeat(Answering answering) throws SqlFailure {
         Transcript again = new Transcript(seed, memory);
@@ -144,12 +160,12 @@ final class Transcript {
                 again.ask(answering, question.sql, question.parameters, question.timeMillis);
             } catch (SqlFailure failure) {
                 switch (failure.kind()) {
-                    case STATEMENT -> {} // is in the hash, as it was before
+                    case STATEMENT -> {} // recorded in the hash, as in the original run
                     case REFUSED, TOO_LARGE, ENDED ->
                         throw failure.code() == 0
                                 ? changed()
                                 : SqlFailure.conflict("cannot replay the transaction: "
-                                        + failure.getMessage()); // there was an answer before
+                                        + failure.getMessage()); // the original run did not fail this way
                     default -> throw failure;
                 }
             } finally {

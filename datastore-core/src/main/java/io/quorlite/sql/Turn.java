@@ -6,56 +6,62 @@ import java.util.concurrent.locks.Condition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client's transaction in the line for the writer. One thread at a time has it; what others may look at is guarded by the lock
- * of {@link WriterTurns}.
+ * The scheduling state of a client's transaction that holds or waits for the write lock. One thread at a time runs it;
+ * the fields that other threads read are guarded by the lock of {@link WriterTurns}.
  */
 final class Turn {
-    /** So long a client may think while others wait. */
+    /** How long a client may be idle in its transaction while other transactions wait, before it is preempted. */
     static final long THINKING_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
     /**
-     * The same for one that was told of the row that it inserted, as that cannot be repeated where others insert meanwhile; and for
-     * one whose client met a conflict lately.
+     * The idle limit for a transaction whose client has seen an inserted rowid, which a replay after other inserts
+     * would change, or whose client recently had a conflict.
      */
     static final long THINKING_LONGER_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /** The same for one that asked for the writer before it wrote. */
+    /** The idle limit after {@code BEGIN IMMEDIATE}, and the upper bound of all idle limits. */
     static final long THINKING_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
-    /** Who worked for longer may think for {@link #WORTH} times as long: it would have to do all that again. */
+    /**
+     * After a call that takes longer than this, a client may be idle for {@link #WORTH} times the call's duration,
+     * because a replay would be expensive.
+     */
     static final long COSTLY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private static final int WORTH = 10;
 
-    /** For longer pauses it is worth it to have others go on meanwhile. */
+    /** The client pause above which it pays to preempt its transaction right after each call. */
     private static final long SHORT_PAUSE_NANOS = TimeUnit.MICROSECONDS.toNanos(150);
 
-    /** No round has this number. */
+    /** A sequence number that no commit group has. */
     static final long NOWHERE = -1;
 
     final Transcript transcript;
 
-    /** The round that all its reads so far have seen as the last one. */
+    /** The sequence number of the last commit group visible to all reads so far, or {@link #NOWHERE}. */
     long readSequence = NOWHERE;
 
-    /** Asked before its client is told of an end that the log hears nothing of; null where nobody minds older rows. */
+    /** Awaited before reporting the end of a transaction that has no log entry; null if stale reads are acceptable. */
     @Nullable ReadBarrier barrier;
 
-    /** Where the log hears nothing of its end, the last round before it. */
+    /** For a transaction that ended without a log entry, the sequence number of the last commit group before it. */
     long restsOn = NOWHERE;
 
-    /** Something happened that this one waits for. */
+    /** Signalled when something that this transaction waits for may have changed. */
     final Condition news;
 
-    /** It waits, and looks every now and then whether others have waited long enough. */
+    /** Whether this transaction's waiting thread periodically checks if the lock holder should be preempted. */
     boolean watches;
 
-    /** Null before its turn has come, after its end, and where others went on meanwhile. */
+    /**
+     * The transaction on the write connection; null before it gets the write lock, while it is preempted, and after it
+     * ends.
+     */
     @Nullable OwnTransaction transaction;
 
-    /** What the log did with the others' transactions that it had seen when it was undone. */
+    /** The fate of the uncommitted transactions whose changes this one had seen when it was preempted. */
     enum Seen {
-        /** It kept them, or there were none. */
+        /** They were committed, or there were none. */
         KEPT,
         UNDECIDED,
         LOST
@@ -63,44 +69,47 @@ final class Turn {
 
     Seen seen = Seen.KEPT;
 
-    /** Why it is over though its client has not ended it. */
+    /** The reason why the transaction was aborted; null if it was not. */
     @Nullable SqlFailure lost;
 
-    /** It needs a round without others. */
+    /** Whether the transaction needs a commit group of its own. */
     boolean alone;
 
-    /** Foreign keys do not matter in it. */
+    /** Whether foreign keys are not enforced in the transaction. */
     boolean withoutKeys;
 
-    /** So long others wait for its client before it is undone for their sake. */
+    /** How long the client may be idle before waiting transactions preempt this one. */
     long thinkingNanosMax = THINKING_NANOS;
 
-    /** This is its last call: it is over also where that fails. */
+    /** Whether the current call is the last, so that the transaction ends even if the call fails. */
     boolean endsWithFailure;
 
-    /** That is its commit or rollback, which nobody cancels. */
+    /** Whether the current call is a commit or rollback, whose wait for the write lock cannot be cancelled. */
     boolean ending;
 
-    /** Its client does not want the statement any more that runs or waits for the turn. */
+    /** Whether the client has cancelled the statement that is running or waiting for the write lock. */
     boolean cancelled;
 
-    /** Its statement was interrupted so that a round can leave, and runs again behind that: its client hears nothing of it. */
+    /**
+     * Whether the statement was interrupted so that the commit group can be proposed. It reruns afterwards, unnoticed
+     * by the client.
+     */
     boolean givesWay;
 
-    /** Its client ended it, or a constraint did. */
+    /** Whether the client or a constraint has ended the transaction. */
     boolean ended;
 
-    /** And there was something to keep. */
+    /** Whether the transaction ended with changes to replicate. */
     boolean kept;
 
-    /** Since then the log has decided, or there was nothing to decide. */
+    /** Whether the outcome of the ended transaction is known. */
     boolean settled;
 
-    /** What the log, or the commit, decided against it; null for nothing. */
+    /** The failure from replication or from the commit; null if there was none. */
     @Nullable SqlFailure refused;
 
     private ClientPace pace = new ClientPace();
-    private long idleSinceNanos; // 0 before its first call is done
+    private long idleSinceNanos; // 0 until the first call completes
     private long repeatNanos;
     private Memory memory;
 
@@ -110,7 +119,7 @@ final class Turn {
         this.memory = transcript.memory();
     }
 
-    /** Before its first call: it is one of several transactions of the same client. */
+    /** Links this transaction to its client's history. Must be called before the first statement. */
     void follow(ClientPace former) {
         pace = former;
         if (former.nextIsCareful()) {
@@ -118,21 +127,21 @@ final class Turn {
         }
     }
 
-    /** Its client goes on. */
+    /** Records the start of a client call, and how long the client was idle before it. */
     void called() {
         if (idleSinceNanos != 0) {
             pace.pauseNanos = idleNanos();
         }
     }
 
-    /** Its client is told of a failure. */
+    /** Records a failure that is reported to the client. */
     void failed(SqlFailure failure) {
         if (failure.kind() == SqlFailure.Kind.CONFLICT) {
             pace.metConflict();
         }
     }
 
-    /** It has done something for so long, and now it thinks. */
+    /** Records the end of a call that took {@code nanos}, and starts the idle timer. */
     void worked(long nanos) {
         idleSinceNanos = System.nanoTime();
         repeatNanos = Math.min(repeatNanos + nanos, THINKING_NANOS_MAX);
@@ -141,7 +150,7 @@ final class Turn {
         }
     }
 
-    /** Its client may think for so long, or longer. */
+    /** Raises the idle limit to at least {@code nanos}. */
     void mayThink(long nanos) {
         thinkingNanosMax = Math.max(thinkingNanosMax, nanos);
     }
@@ -150,24 +159,30 @@ final class Turn {
         return System.nanoTime() - idleSinceNanos;
     }
 
-    /** Whether others need not wait for it any longer. They do at least as long as it takes to repeat what it did. */
+    /**
+     * Returns whether the transaction has been idle long enough to be preempted. The limit is at least the time that a
+     * replay would take.
+     */
     boolean thinksTooLong() {
         return idleNanos() >= Math.max(thinkingNanosMax, repeatNanos);
     }
 
-    /** Whether others need not wait for it at all, as its client is known to think for longer than that. */
+    /**
+     * Returns whether to preempt the transaction right after a call, because its client's last pause was longer than a
+     * replay would take.
+     */
     boolean isSlow() {
         return thinkingNanosMax == THINKING_NANOS
                 && pace.pauseNanos > Math.max(SHORT_PAUSE_NANOS, repeatNanos)
                 && transcript.isWhole();
     }
 
-    /** What the session's next transaction begins with. */
+    /** Returns the values of {@code last_insert_rowid()} and {@code changes()} for the session's next transaction. */
     Memory memory() {
         return transaction == null ? memory : transaction.memory();
     }
 
-    /** Its transaction has no place in a round any more. */
+    /** Detaches the transaction from the open commit group. */
     void leaveRound() {
         memory = memory();
         transaction = null;

@@ -11,36 +11,48 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Rounds that a database was given and has not done. Where it has to be replaced, whoever takes its place does them: a copy of all
- * databases takes long, and what comes meanwhile is in none. Thread-safe.
+ * A buffer of the commit groups that a database has received but not yet applied. If the database is replaced, its
+ * replacement applies them, because a snapshot takes long to transfer and lacks the entries committed meanwhile.
+ * Thread-safe.
  */
 final class UndoneRounds implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(UndoneRounds.class);
 
-    /** More than may wait for a database that goes on. For one that does not, the rest waits on the disk. */
+    /**
+     * The limit of the in-memory part, above what the apply queue of a healthy database can hold. Further groups spill
+     * to disk.
+     */
     private static final long MEMORY_BYTES_MAX = 128L << 20;
 
-    /** One that has more to wait for lets go of all: it must be in its copy. */
+    /**
+     * The limit of the spill file. Beyond it, all buffered groups are discarded, and the snapshot must contain them.
+     */
     private static final long FILE_BYTES_MAX = 16L << 30;
 
-    /** So much of the file comes into memory at once. */
+    /** The amount read back from the spill file at a time. */
     private static final long READ_BYTES = 16L << 20;
 
-    /** @param bytes about the memory that it takes */
+    /**
+     * A commit group with its log index and term.
+     *
+     * @param bytes its approximate heap size
+     */
     record Given(SqlRound round, long bytes, long index, long term) {}
 
     private final RoundFile file;
     private final LongSupplier diskBytes;
-    private final ArrayDeque<Given> rounds = new ArrayDeque<>(); // the oldest ones
+    private final ArrayDeque<Given> rounds = new ArrayDeque<>(); // the oldest groups; newer ones are in the file
     private long bytes;
-    private long fileBytes; // as if they were in memory
+    private long fileBytes; // measured as heap size
     private long letGoIndex;
     private long lastIndex;
     private boolean closed;
 
     /**
-     * @param file see {@link RoundFile}
-     * @param diskBytes how much of the disk those may take that do not fit into memory
+     * Creates an empty buffer.
+     *
+     * @param file the spill file; see {@link RoundFile}
+     * @param diskBytes supplies the disk space that the spill file may use
      */
     UndoneRounds(Path file, LongSupplier diskBytes) {
         this.file = new RoundFile(file);
@@ -83,13 +95,16 @@ final class UndoneRounds implements AutoCloseable {
         }
     }
 
-    /** The first one is done. */
+    /** Removes the oldest commit group, which has been applied. */
     synchronized void done() {
         Given done = rounds.poll();
         bytes -= done == null ? 0 : done.bytes();
     }
 
-    /** The oldest ones, for whoever takes that place; empty where there are no more. They are not kept here any longer. */
+    /**
+     * Removes and returns a batch of the oldest commit groups, for the replacement database. Returns an empty list if
+     * none is left.
+     */
     synchronized List<Given> take() throws IOException {
         while (!file.isEmpty() && bytes < READ_BYTES) {
             Given next = file.next();
@@ -103,23 +118,26 @@ final class UndoneRounds implements AutoCloseable {
         return taken;
     }
 
-    /** Whoever took some does not take that place: a copy must have all that came so far. */
+    /**
+     * Discards everything after a failed replacement has taken some groups. The next snapshot must contain all groups
+     * received so far.
+     */
     synchronized void letGo() {
         letGoIndex = lastIndex;
         clear();
     }
 
-    /** About the memory that all of them take, or would. */
+    /** Returns the approximate heap size of all buffered groups, counting those on disk as if they were in memory. */
     synchronized long bytes() {
         return bytes + fileBytes;
     }
 
-    /** Up to which index some are missing here; 0 for none. */
+    /** Returns the log index up to which groups were discarded, or 0 if none was. */
     synchronized long letGoIndex() {
         return letGoIndex;
     }
 
-    /** Nobody takes them any more. */
+    /** Discards all groups and closes the spill file. */
     @Override
     public synchronized void close() {
         closed = true;

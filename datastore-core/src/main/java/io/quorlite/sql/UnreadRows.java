@@ -7,8 +7,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rows of a query that its client has not asked for yet: SQLite looks for them when they are wanted, on a connection that stays
- * with this state of the database until then. Not thread-safe.
+ * The rows of a query that its client has not fetched yet. SQLite produces them on demand, on a connection that keeps
+ * its read snapshot until then. Not thread-safe.
  */
 final class UnreadRows {
     private final SqlReader reader;
@@ -16,14 +16,16 @@ final class UnreadRows {
     private final PreparedStatements.Open query;
     private final long askedMillis;
     private final SeededNumbers numbers;
-    private @Nullable Object @Nullable [] next; // one ahead: the last page has to know that it is the last
+    private @Nullable Object @Nullable [] next; // read one row ahead, to recognize the last page
     private Runnable whenClosed = () -> {};
     private boolean failed;
     private boolean closed;
 
     /**
-     * @param query has begun on {@code reader}
-     * @param askedMillis when the client asked: to functions of time it is still that time
+     * Wraps a running query.
+     *
+     * @param query a query that was started on {@code reader}
+     * @param askedMillis the query's start time, which date and time functions use for all its rows
      */
     UnreadRows(
             SqlReader reader,
@@ -59,17 +61,19 @@ final class UnreadRows {
         return next == null;
     }
 
-    /** Nobody reads on: what it needs is free. */
+    /** Returns whether the query is closed and its resources are released. */
     boolean isClosed() {
         return closed;
     }
 
-    /** Runs once, when nothing is read here any more. */
+    /** Sets a task that runs once, when the query is closed. */
     void whenClosed(Runnable then) {
         whenClosed = then;
     }
 
-    /** The next rows, one at least where there is one. It closes behind the last. */
+    /**
+     * Returns the next page, with at least one row if any is left. Closes the query after the last row or on failure.
+     */
     List<@Nullable Object[]> read(int rowsMax, long bytesMax) throws SqlFailure {
         List<@Nullable Object[]> rows = new ArrayList<>();
         SessionMemory.Account account = reader.limits().account();
@@ -100,7 +104,7 @@ final class UnreadRows {
         }
     }
 
-    /** May be called again. */
+    /** Closes the query. Idempotent. */
     void close() {
         if (closed) {
             return;
@@ -110,7 +114,7 @@ final class UnreadRows {
         try {
             query.close(failed);
         } catch (SQLException e) {
-            // it ends with its connection, at the latest
+            // the statement is released with its connection at the latest
         } finally {
             whenClosed.run();
         }

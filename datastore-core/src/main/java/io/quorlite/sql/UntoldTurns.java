@@ -5,8 +5,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Transactions that ended in the round that is open, or that the log decides about: their clients wait to be told. And those that were
- * undone after they had seen something of it. Guarded by the lock of {@link WriterTurns}.
+ * The transactions that depend on the outcome of the open or proposed commit group: those that finished in it, whose
+ * clients are waiting, and those that were preempted after seeing its changes. Guarded by the lock of
+ * {@link WriterTurns}.
  */
 final class UntoldTurns {
     private List<Turn> waiting = new ArrayList<>();
@@ -16,7 +17,7 @@ final class UntoldTurns {
         waiting.add(turn);
     }
 
-    /** It is undone, and goes on later or not. Its client knows something of what the others did. */
+    /** Records a preempted transaction whose client may have seen uncommitted changes of the group. */
     void saw(Turn turn) {
         if (turn.seen != Turn.Seen.UNDECIDED) {
             turn.seen = Turn.Seen.UNDECIDED;
@@ -24,12 +25,12 @@ final class UntoldTurns {
         }
     }
 
-    /** Whether it is up to this one to see that the round leaves. */
+    /** Returns whether this is the first waiting transaction, which is responsible for closing the group on time. */
     boolean isFirst(Turn turn) {
         return !waiting.isEmpty() && waiting.get(0) == turn;
     }
 
-    /** Its client does not wait any longer; the next one is the first, maybe. */
+    /** Removes a transaction whose client has stopped waiting, and wakes the first of the remaining ones. */
     void remove(Turn turn) {
         waiting.remove(turn);
         if (!waiting.isEmpty()) {
@@ -37,7 +38,11 @@ final class UntoldTurns {
         }
     }
 
-    /** @param refused what was decided against them; null for nothing */
+    /**
+     * Reports the group's outcome to all dependent transactions.
+     *
+     * @param refused the failure, or null if the group was committed
+     */
     void settle(@Nullable SqlFailure refused) {
         for (Turn turn : waiting) {
             turn.refused = refused;

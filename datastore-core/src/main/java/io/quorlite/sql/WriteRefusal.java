@@ -3,9 +3,9 @@ package io.quorlite.sql;
 import org.sqlite.SQLiteErrorCode;
 
 /**
- * Why this member takes no changes at the moment.
+ * The reason why this member currently rejects writes.
  *
- * @param whole whether it takes none at all; else what deletes is taken
+ * @param whole whether it rejects all writes; otherwise statements that free space are still accepted
  */
 public record WriteRefusal(String reason, boolean whole) {
     SqlFailure failure() {

@@ -10,18 +10,21 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who has a database's writer: on the leader one client after the other, in the order in which they came, and on every member the
- * log before them all.
+ * The scheduler of a database's write lock. On the leader, clients get the lock in arrival order. On every member,
+ * applying a log entry takes priority.
  *
- * <p>What clients finish while others wait for their turn makes a round. It leaves when nobody waits, when it is large, or when many
- * came and left nothing in it; then nobody writes until the log has decided. Nobody hears the end of a transaction that may have seen
- * such a round before that.
+ * <p>Transactions that finish while others are queued form a commit group. The group is proposed when the queue is
+ * empty, when the group is large, or when many transactions have joined it without changing anything. No client writes
+ * until its outcome is known. A transaction that may have seen the group's changes is not acknowledged before then
+ * either.
  *
- * <p>Who has the turn, thinks and keeps others waiting is undone, and repeated when it goes on; so is, right behind the round, who
- * keeps those waiting who have ended in it. Those who wait see to that themselves; there is no timer.
+ * <p>A transaction is preempted if it holds the write lock while its client is idle and other transactions are queued.
+ * It is rolled back, and its statements are replayed on the client's next call. A transaction is also preempted if it
+ * delays finished transactions in the same commit group; it then runs first in the next group. The waiting threads do
+ * the preempting, so there is no timer thread.
  *
- * <p>Thread-safe. Clients' own threads run their statements, see {@link LeaderTransactions}. The lock guards who uses the writer,
- * not the use.
+ * <p>Thread-safe. Clients' own threads run their statements; see {@link LeaderTransactions}. The internal lock guards
+ * only the scheduling state, and is not held while statements run.
  */
 final class WriterTurns {
     /** How long a finished transaction waits for further transactions to join its commit group. */
@@ -37,19 +40,21 @@ final class WriterTurns {
     private final ReentrantLock lock = new ReentrantLock();
     private final ArrayDeque<Turn> waiting = new ArrayDeque<>();
     private final UntoldTurns finished = new UntoldTurns();
-    private @Nullable Turn holder; // while the log decides: who goes on then
+    private @Nullable Turn holder; // while a group is replicating: the transaction that resumes first
     private final WriterUse use;
-    private @Nullable SqlRound sealed; // the log decides about it
-    private @Nullable SqlRound leaving; // the same as long as it was not proposed
-    private long others; // the last round that another leader made
-    private long term; // in which this member leads, or led last
+    private @Nullable SqlRound sealed; // the group whose outcome is pending
+    private @Nullable SqlRound leaving; // the sealed group, until it is proposed
+    private long others; // sequence number of the last group from another leader
+    private long term; // the current or last term in which this member was the leader
     private @Nullable SqlFailure closed = SqlFailure.notLeading();
-    private @Nullable SqlFailure broken; // the same for good
+    private @Nullable SqlFailure broken; // like closed, but permanent
     private volatile long groupWaitNanos = GROUP_WAIT_NANOS;
 
     /**
-     * @param outcomeNanosMax how long a client waits for the log before its outcome is unknown
-     * @param failures hears of an error after which nobody can write here
+     * Creates a scheduler that rejects writes until {@link #open}.
+     *
+     * @param outcomeNanosMax how long a client waits for replication before the outcome is reported as unknown
+     * @param failures called with an error that leaves this replica unable to write
      */
     WriterTurns(SqlReplica replica, RoundLog log, long outcomeNanosMax, Consumer<Throwable> failures) {
         this.replica = replica;
@@ -69,7 +74,7 @@ final class WriterTurns {
         failures.accept(cause);
     }
 
-    /** Whether the transaction is over though its client has not ended it. */
+    /** Returns whether the transaction was aborted, as opposed to ended by its client. */
     boolean isLost(Turn turn) {
         lock.lock();
         try {
@@ -79,7 +84,7 @@ final class WriterTurns {
         }
     }
 
-    /** Whether another leader has changed what the transaction rested on when it ended. */
+    /** Returns whether another leader's commit group was applied after the state on which the transaction ended. */
     boolean isOutdated(Turn turn) {
         lock.lock();
         try {
@@ -89,7 +94,7 @@ final class WriterTurns {
         }
     }
 
-    /** How many transactions wait for their turn. */
+    /** Returns the number of transactions queued for the write lock. */
     int waiting() {
         lock.lock();
         try {
@@ -99,12 +104,12 @@ final class WriterTurns {
         }
     }
 
-    /** News for who waits in this line. */
+    /** Creates the condition on which a transaction waits. */
     Condition news() {
         return lock.newCondition();
     }
 
-    /** Ends the statement that the transaction runs or waits for, if it does. Any thread. */
+    /** Cancels the transaction's running or queued statement, if any. May be called from any thread. */
     void cancel(Turn turn) {
         lock.lock();
         try {
@@ -120,7 +125,7 @@ final class WriterTurns {
         }
     }
 
-    /** The round that is open, for who uses the writer. */
+    /** Returns the open commit group. Only the current user of the write connection may call this. */
     OwnRound round() {
         OwnRound round = replica.own();
         if (round == null) {
@@ -130,9 +135,9 @@ final class WriterTurns {
     }
 
     /**
-     * Waits for the turn; from then on the caller uses the writer, until it {@link #leave}s.
+     * Waits for the write lock. The caller may then use the write connection until it calls {@link #leave}.
      *
-     * @throws SqlFailure a conflict: the transaction is over
+     * @throws SqlFailure if the transaction was aborted, or the wait was cancelled
      */
     void enter(Turn turn) throws SqlFailure {
         lock.lock();
@@ -190,7 +195,7 @@ final class WriterTurns {
         }
     }
 
-    /** Who is first in the line looks after the one who has the turn; it may not know yet that it is. */
+    /** Wakes the first queued transaction, unless it is already monitoring the lock holder for preemption. */
     private void haveWatched() {
         Turn first = waiting.peek();
         if (first != null && !first.watches) {
@@ -217,7 +222,10 @@ final class WriterTurns {
         return holder == null && use.isFree() && sealed == null;
     }
 
-    /** Waits for news; who watches looks meanwhile after those who have the turn and only think. */
+    /**
+     * Waits for a signal. If {@code watches} is set, wakes early and preempts a lock holder that has been idle too
+     * long.
+     */
     private void watch(Turn turn, boolean watches, long nanosMax) throws InterruptedException {
         turn.watches = watches;
         try {
@@ -234,7 +242,7 @@ final class WriterTurns {
         }
     }
 
-    /** Ends a transaction whose client does not come again, nor run anything now. */
+    /** Aborts a transaction that has no call in progress and whose client will not call again. */
     void abandon(Turn turn, SqlFailure reason) {
         locked(() -> {
             if (holder == turn) {
@@ -248,8 +256,8 @@ final class WriterTurns {
     }
 
     /**
-     * Ends a transaction that was undone while its client paused, and that keeps nothing: there is nothing to be done. Returns
-     * false where it has to run again, as its client may have been told what is not true.
+     * Rolls back a transaction that is already preempted, which needs no work on the write connection. Returns false if
+     * it is not preempted, or if it must be replayed because its client may have seen changes that were then lost.
      */
     boolean endUndone(Turn turn) {
         lock.lock();
@@ -260,7 +268,7 @@ final class WriterTurns {
             turn.ended = true;
             turn.settled = turn.seen == Turn.Seen.KEPT;
             if (!turn.settled) {
-                turn.worked(0); // from now on it waits for the others' round
+                turn.worked(0); // from now on it waits for the commit group that it saw
                 finished.add(turn);
             }
             if (holder == turn) {
@@ -279,22 +287,22 @@ final class WriterTurns {
             if (round().size() > 0) {
                 finished.saw(turn);
             } else {
-                turn.seen = Turn.Seen.KEPT; // all that it was told holds on this state
+                turn.seen = Turn.Seen.KEPT; // it has seen only committed data
             }
-            turn.leaveRound(); // first: it is undone without the lock, and another thread may come to give it up, too
+            turn.leaveRound(); // first, because the undo releases the lock and another thread might abandon it too
             use.undo(round()::abandon);
         }
     }
 
     /**
-     * The writer is not used any more; the turn goes on where the transaction does. Returns what the client is to hear of, null
-     * for nothing.
+     * Ends the caller's use of the write connection. An open transaction keeps the write lock unless it is preempted.
+     * Returns the failure to report to the client, or null if there is none.
      */
     @Nullable SqlFailure leave(Turn turn, long begunNanos, @Nullable SqlFailure failure) {
         lock.lock();
         try {
             use.end();
-            if (turn.lost != null) { // taken away meanwhile
+            if (turn.lost != null) { // aborted meanwhile
                 return turn.lost;
             }
             boolean gaveWay = turn.givesWay && !turn.cancelled;
@@ -311,7 +319,7 @@ final class WriterTurns {
                 fail(turn, failure);
             }
             if (turn.ended) {
-                turn.refused = closed; // which may have come while it was undone
+                turn.refused = closed; // the scheduler may have closed during the undo
                 turn.settled = closed != null || round().size() == 0;
                 turn.restsOn = round().size() == 0 ? replica.position().sequence() : Turn.NOWHERE;
                 if (!turn.settled) {
@@ -346,7 +354,7 @@ final class WriterTurns {
         });
     }
 
-    /** A transaction goes on after most failures, but not after all. */
+    /** Handles a failed call, and rolls the transaction back if the failure requires it. */
     private void fail(Turn turn, SqlFailure failure) {
         boolean isOver = turn.transaction != null && turn.transaction.isOver();
         if (failure.kind() == SqlFailure.Kind.ALONE) {
@@ -359,7 +367,7 @@ final class WriterTurns {
         }
     }
 
-    /** The writer is free, or may be: the next one's turn comes, or the round goes to the log. */
+    /** If the write connection is free, wakes the next queued transaction or seals the commit group. */
     private void passOn() {
         if (closed != null || !isFree()) {
             return;
@@ -382,7 +390,10 @@ final class WriterTurns {
         leaving = sealed;
     }
 
-    /** Proposes what was sealed, without the lock, which the caller has once. */
+    /**
+     * Proposes the sealed commit group, if it has not been proposed yet. The caller must hold the lock exactly once; it
+     * is released during the proposal.
+     */
     private void send() {
         SqlRound round = leaving;
         if (round != null) {
@@ -392,14 +403,14 @@ final class WriterTurns {
             try {
                 log.propose(round, madeIn, () -> lose(round));
             } catch (RuntimeException | Error e) {
-                failed(e); // the log may have it or not, and nobody would ever say so
+                failed(e); // the outcome is unknown, and would never be reported
             } finally {
                 lock.lock();
             }
         }
     }
 
-    /** Waits until the log has decided about what the transaction did, or may have seen. */
+    /** Waits for the outcome of the commit group that contains the transaction, or whose changes it may have seen. */
     void awaitOutcome(Turn turn) throws SqlFailure {
         lock.lock();
         try {
@@ -408,7 +419,7 @@ final class WriterTurns {
                 if (left <= 0) {
                     throw SqlFailure.unknown();
                 }
-                boolean watches = sealed == null && finished.isFirst(turn); // for all of the round
+                boolean watches = sealed == null && finished.isFirst(turn); // on behalf of the whole group
                 watch(turn, watches, left);
                 if (watches && sealed == null && !turn.settled && turn.idleNanos() >= groupWaitNanos) {
                     leaveNow();
@@ -428,7 +439,7 @@ final class WriterTurns {
         }
     }
 
-    /** The round has waited long enough for whoever has the turn. */
+    /** Preempts the lock holder, because the commit group has waited long enough for it. */
     private void leaveNow() {
         Turn slow = use.client();
         if (slow != null) {
@@ -439,21 +450,23 @@ final class WriterTurns {
         }
     }
 
-    /** The round leaves without that transaction, which stays the next one to go on. */
+    /**
+     * Proposes the commit group without the transaction {@code next}, which is preempted and resumes first afterwards.
+     */
     private void leaveBehind(@Nullable Turn next) {
         if (next != null) {
             abandon(next);
         }
-        if (closed == null && use.isFree()) { // else the log has come first
+        if (closed == null && use.isFree()) { // otherwise a log entry or a close has intervened
             seal();
             send();
         }
     }
 
-    /** It is certain that the log will never have that round. */
+    /** Discards a proposed commit group that is certain never to be committed. */
     private void lose(SqlRound round) {
         locked(() -> {
-            if (sealed == round && use.isFree()) { // else another's round has taken its place already
+            if (sealed == round && use.isFree()) { // otherwise another leader's group has already replaced it
                 giveUp();
                 passOn();
                 send();
@@ -467,28 +480,33 @@ final class WriterTurns {
         finished.settle(SqlFailure.notLeading());
     }
 
-    /** This member leads in {@code newTerm}, and has applied all that came before. */
+    /** Starts accepting writes in {@code newTerm}. All earlier entries must have been applied. */
     void open(long newTerm) {
         locked(() -> {
             boolean old = sealed != null && term != newTerm;
             term = newTerm;
             closed = broken;
             if (old) {
-                giveUp(); // the log has nothing of an earlier term any more that has not come by now
+                giveUp(); // a group from an earlier term that has not arrived by now never will
             }
         });
     }
 
-    /** This member leads no more. About what the log has already, it still decides. */
+    /**
+     * Stops accepting writes after leadership is lost. A group that is already proposed still waits for its outcome.
+     */
     void close() {
         locked(() -> end(SqlFailure.notLeading()));
     }
 
-    /** Nobody writes here any more, and nobody here hears what the log decides. */
+    /**
+     * Stops accepting writes because the database is closing. Clients that wait for a proposed group get an unknown
+     * outcome.
+     */
     void retire() {
         locked(() -> {
             end(SqlFailure.closedHere());
-            sealed = null; // whoever says that it is lost comes too late
+            sealed = null; // ignore a later report that the group is lost
             finished.settle(SqlFailure.unknown());
         });
     }
@@ -513,18 +531,21 @@ final class WriterTurns {
         waiting.forEach(turn -> turn.news.signal());
     }
 
-    /** Does what a committed round says. Called for each in the log's order, by one thread. */
+    /**
+     * Applies a committed commit group and notifies the waiting clients. Must be called by one thread, in log order.
+     */
     Met meet(SqlRound round, long index, long term) throws DivergedException {
         lock.lock();
         try {
             if (!replica.follows(round)) {
                 return Met.STALE;
             }
-            if (sealed != null && sealed.isSame(round)) { // the replica forgets one that is lost without the lock
-                use.begin(null); // as it was made here, nobody has to give way
+            if (sealed != null && sealed.isSame(round)) { // use our field: the replica clears its own without the lock
+                use.begin(null); // our own group, so no transaction has to be aborted
             } else {
                 loseHolder(SqlFailure.conflict("another leader's transaction came first; repeat this one"));
-                finished.settle(SqlFailure.notLeading()); // whatever becomes of that round here
+                // certain to have failed, even if applying the other group fails
+                finished.settle(SqlFailure.notLeading());
                 sealed = null;
                 use.takeOver();
             }
@@ -562,7 +583,7 @@ final class WriterTurns {
                         "the transaction's commit group could not commit (" + error.message() + "); retry it");
     }
 
-    /** Whoever has the turn, or would have it next, does not any more. */
+    /** Aborts the transaction that holds the write lock or is due to resume first. */
     private void loseHolder(SqlFailure reason) {
         if (holder != null) {
             holder.lost = reason;
@@ -570,7 +591,9 @@ final class WriterTurns {
         }
     }
 
-    /** Nobody knows what the database is now. Returns what clients are told. */
+    /**
+     * Permanently rejects writes, because the database's state is unknown. Returns the failure to report to clients.
+     */
     SqlFailure broken() {
         lock.lock();
         try {

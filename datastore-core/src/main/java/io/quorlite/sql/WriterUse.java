@@ -10,8 +10,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a database's writer is in use: by who has the turn, or for the log, which comes first and interrupts. Guarded by the lock of
- * {@link WriterTurns}.
+ * The current user of a database's write connection: a client that holds the write lock, or internal work such as
+ * applying a log entry, which takes priority and interrupts clients. Guarded by the lock of {@link WriterTurns}.
  */
 final class WriterUse {
     private static final long INTERRUPT_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
@@ -20,11 +20,15 @@ final class WriterUse {
     private final ReentrantLock lock;
     private final Consumer<Throwable> failures;
     private final Condition ended;
-    private @Nullable Turn client; // that uses it
+    private @Nullable Turn client; // null if unused or used internally
     private boolean now;
     private boolean wantedByLog;
 
-    /** @param failures hears that something could not be undone, so that nobody knows what the writer would keep */
+    /**
+     * Creates the state of an unused connection.
+     *
+     * @param failures called if a rollback fails, which leaves the connection's state unknown
+     */
     WriterUse(SqlWriter writer, ReentrantLock lock, Consumer<Throwable> failures) {
         this.writer = writer;
         this.lock = lock;
@@ -32,17 +36,21 @@ final class WriterUse {
         this.ended = lock.newCondition();
     }
 
-    /** The client that uses it; null where nobody does, or the log. */
+    /** Returns the transaction that is using the connection, or null if it is unused or used internally. */
     @Nullable Turn client() {
         return client;
     }
 
-    /** Whether somebody may begin. */
+    /** Returns whether the connection is unused and no log entry is waiting for it. */
     boolean isFree() {
         return !now && !wantedByLog;
     }
 
-    /** @param turn null for the log */
+    /**
+     * Marks the connection as in use.
+     *
+     * @param turn the client's transaction; null for internal use
+     */
     void begin(@Nullable Turn turn) {
         client = turn;
         now = true;
@@ -54,12 +62,15 @@ final class WriterUse {
         ended.signalAll();
     }
 
-    /** A way to take something back. */
+    /** A rollback operation. */
     interface Undoing {
         void run() throws SQLException;
     }
 
-    /** Uses the writer to undo something. That may take long: it is done without the lock, which the caller has once. */
+    /**
+     * Runs a rollback on the write connection. The caller must hold the lock exactly once; it is released meanwhile,
+     * because a rollback may take long.
+     */
     void undo(Undoing undoing) {
         begin(null);
         lock.unlock();
@@ -79,7 +90,7 @@ final class WriterUse {
         }
     }
 
-    /** Ends a client's statement that runs, if one does. */
+    /** Interrupts the running client statement, if any. */
     void interrupt() {
         try {
             writer.interrupt();
@@ -88,7 +99,7 @@ final class WriterUse {
         }
     }
 
-    /** Begins for the log, as soon as whoever uses the writer has let go of it. */
+    /** Takes the connection for internal use. Interrupts its current user and waits until that user has released it. */
     void takeOver() {
         wantedByLog = true;
         writer.setUnwanted(true);

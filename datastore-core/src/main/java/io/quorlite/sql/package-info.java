@@ -1,9 +1,10 @@
 /**
- * Replicated SQL databases: statements that do the same on every member, and the rounds in which they go through the log.
- * Whoever wires it asks {@code members.ClusterVersion} first, as older programs do not know a round.
+ * Replicated SQL databases. Statements are made deterministic and go through the Raft log in commit groups. A
+ * <em>commit group</em> ({@code SqlRound}) is a batch of transactions that share one log entry. Code that enables this
+ * package must check {@code members.ClusterVersion} first, because older versions cannot decode a commit group.
  *
- * <p>Begin with {@link io.quorlite.sql.SqlDatabases} and {@link io.quorlite.sql.SqlDatabase}; {@code DESIGN.md} beside this file says how its parts work together, and {@code
- * docs/adr/0011-replicated-sql.md} why.
+ * <p>Start with {@link io.quorlite.sql.SqlDatabases} and {@link io.quorlite.sql.SqlDatabase}. {@code DESIGN.md} in this
+ * directory explains how the parts work together, and {@code docs/adr/0011-replicated-sql.md} gives the reasons.
  */
 @NullMarked
 package io.quorlite.sql;

@@ -17,61 +17,59 @@ import org.jspecify.annotations.Nullable;
 import org.sqlite.SQLiteConnection;
 
 /**
- * Moves the WAL into the database file, on another thread and a connection of its own, and makes both durable on demand.
+ * Checkpoints the WAL into the database file on a background thread with its own connection, and syncs both files on
+ * demand.
  *
- * <p>Little at a time: the Raft log's sync, which every write waits for, waits in the disk's queue behind whatever is
- * synced here, and so do all who wait for it. Therefore the WAL, most of what a checkpoint would sync, is synced while
- * it grows, unless writes come one by one.
+ * <p>It syncs in small steps, because the Raft log's sync, which every write waits for, queues on the disk after any
+ * sync issued here. The WAL is most of what a checkpoint would sync, so it is synced while it grows, unless writes
+ * arrive one at a time.
  *
- * <p>A passive checkpoint waits for nobody. As long as it keeps up, SQLite starts the WAL over by itself; under a
- * steady load there are always newer frames, and the WAL grows until the writer, between two batches, finishes a
- * checkpoint with nobody writing. It does so just after a passive one, when little is left to do. It starts over,
- * without giving the file's blocks back, for they would have to be allocated again.
+ * <p>A passive checkpoint blocks no reader or writer. While checkpoints keep up, SQLite resets the WAL automatically.
+ * Under steady load there are always newer frames, so the WAL grows until the writer completes a checkpoint itself,
+ * between two batches. It does so right after a passive checkpoint, when little is left to copy. The WAL is reset but
+ * not truncated, to avoid allocating its blocks again.
  *
- * <p>Thread-safe; {@link #batchCommitted} is the writer's.
+ * <p>Thread-safe; only the writer thread may call {@link #batchCommitted}.
  */
 public final class Checkpointer implements AutoCloseable {
-    /** So many bytes written have the WAL synced. */
+    /** The number of written bytes that triggers a sync of the WAL. */
     private static final long WAL_SYNC_BYTES = 256 << 10;
 
-    /** So many bytes written bring about a passive checkpoint. */
+    /** The number of written bytes that triggers a passive checkpoint. */
     private static final long PASSIVE_BYTES = 1L << 20;
 
     /**
-     * The same where batches are of one write or two. Then one write waits for a checkpoint's sync, however many
-     * checkpoints there are, so fewer of them, each longer, keep more writes out of its way; with many in flight all of
-     * them wait, and short is better.
+     * The checkpoint threshold if batches have only one or two writes. Each checkpoint then delays just one write, so
+     * few long checkpoints delay fewer writes. With many writes in flight, all of them wait, and short checkpoints are
+     * better.
      */
     private static final long PASSIVE_BYTES_OF_SMALL_BATCHES = 16L << 20;
 
-    /** The two pages that every batch writes, and little more. */
+    /** The size below which a batch is small: the two pages that every batch writes, plus a little. */
     private static final long SMALL_BATCH_BYTES = 2L * DatabasePages.BYTES + (4 << 10);
 
     /**
-     * Where nearly every batch is one entry, the WAL is synced by checkpoints alone: a writer that waits for
-     * each of its writes would meet one of many small syncs with every twentieth, and meets a long one with
-     * fewer than every five hundredth.
+     * The mean number of entries per batch below which only checkpoints sync the WAL. Frequent small syncs would delay
+     * one in 20 writes of a sequential client, whereas checkpoints delay fewer than one in 500.
      */
     private static final double LONE_BATCH_ENTRIES = 1.25;
 
-    /** From this size on the WAL is started over after a passive checkpoint, if no reader is in the way. */
+    /** The WAL size at which it is reset after a passive checkpoint, unless a reader prevents that. */
     public static final long WAL_BYTES_MAX = 32L << 20;
 
-    /** From this size on the writer waits for a checkpoint and for readers. */
+    /** The WAL size at which the writer blocks for a checkpoint and waits for readers. */
     private static final long WAL_BYTES_LIMIT = WAL_BYTES_MAX * 3 / 2;
 
-    /** From this size on the same where the disk has no room for more. */
+    /** The WAL size at which the writer blocks for a checkpoint if the disk is nearly full. */
     public static final long WAL_BYTES_SPARING = 4L << 20;
 
-    /**
-     * The writer waits that long, at most, for reads that began before; a longer one has it try again after a while.
-     */
+    /** How long the writer waits for older reads before a WAL reset. If they take longer, it retries later. */
     private static final int RESTART_WAIT_MILLIS = 2;
 
     private static final int RESTART_WAIT_MILLIS_AT_LIMIT = 50;
     private static final long RETRY_BYTES = WAL_BYTES_MAX / 4;
 
-    /** Before each page in the WAL. */
+    /** The size of the header before each page in the WAL. */
     private static final long FRAME_HEADER_BYTES = 24;
 
     private final SqliteDatabase<?> database;
@@ -81,35 +79,38 @@ public final class Checkpointer implements AutoCloseable {
     private final PreparedStatement passive;
     private final long frameBytes;
     private final Executor threads;
-    private final @Nullable ExecutorService own; // of those
+    private final @Nullable ExecutorService own; // the executor, if this object created it
 
-    /** Held during a checkpoint: of two at a time SQLite would refuse one. */
+    /** Held during a checkpoint, because SQLite rejects a second concurrent one. */
     private final ReentrantLock running = new ReentrantLock();
 
-    private final AtomicBoolean working = new AtomicBoolean(); // for good after an error
+    private final AtomicBoolean working = new AtomicBoolean(); // stays true after an error
     private volatile boolean wanted;
     private volatile boolean checkpointDue;
     private volatile boolean closed;
     private volatile boolean sparing;
 
-    /** A passive checkpoint has just left a long WAL with little in it that is not in the file. */
+    /** Whether a passive checkpoint has just copied most of a large WAL, so that a reset is cheap. */
     private volatile boolean restartDue;
 
     /**
-     * Larger than the maximum after a reader was in the way: a long one shall not cost an attempt for every checkpoint.
+     * The WAL size at which to attempt a reset. Raised after a reader blocked one, so that a long read does not cause
+     * an attempt at every checkpoint.
      */
     private volatile long restartFromBytes = WAL_BYTES_MAX;
 
-    // The writer's alone.
+    // used only by the writer thread
     private long bytesSincePassive;
-    private long bytesSynced; // of those
+    private long bytesSynced; // the synced part of bytesSincePassive
     private long batchesSincePassive;
     private long entriesSincePassive;
     private long waitAtBytes = WAL_BYTES_LIMIT;
 
     /**
-     * @param appliedIndex of the last log entry that is committed in the database
-     * @param fatal hears of an error on the thread of this one, after which the node must stop
+     * Creates a checkpointer with its own thread.
+     *
+     * @param appliedIndex supplies the index of the last log entry that is committed in the database
+     * @param fatal called with an error on the checkpoint thread, after which the node must stop
      */
     public Checkpointer(SqliteDatabase<?> database, LongSupplier appliedIndex, Consumer<Throwable> fatal)
             throws SQLException {
@@ -126,7 +127,7 @@ public final class Checkpointer implements AutoCloseable {
         this(database, appliedIndex, fatal, own, own);
     }
 
-    /** The same on threads that others use, too; it has one of them at most, and seldom. */
+    /** Creates a checkpointer that runs on a shared executor. It uses at most one thread, and only occasionally. */
     public Checkpointer(
             SqliteDatabase<?> database, LongSupplier appliedIndex, Executor threads, Consumer<Throwable> fatal)
             throws SQLException {
@@ -151,8 +152,8 @@ public final class Checkpointer implements AutoCloseable {
     }
 
     /**
-     * The disk is full, or is no more. Full, it gets back at once what the WAL took in better times, and keeps the
-     * little that is written over again. The writer's, between batches.
+     * Turns low-disk-space mode on or off. Turning it on resets the WAL at once and truncates it if it is large; the
+     * WAL then stays small. Only the writer thread may call this, between batches.
      */
     public void spareDisk(boolean little) {
         sparing = little;
@@ -163,10 +164,10 @@ public final class Checkpointer implements AutoCloseable {
     }
 
     /**
-     * Gives the file system back what the WAL takes, and with it what the database's file has at its end and does not need.
-     * The next batches take some of it again. The writer's, between batches.
+     * Checkpoints and truncates the WAL, which also releases unused space at the end of the database file. Later
+     * batches grow the WAL again. Only the writer thread may call this, between batches.
      *
-     * @return false where a reader that began before goes on
+     * @return false if an older reader prevented it
      */
     public boolean giveBack() {
         running.lock();
@@ -174,19 +175,22 @@ public final class Checkpointer implements AutoCloseable {
     }
 
     /**
-     * The writer committed a batch of log entries that wrote about {@code bytes}. Between
-     * batches; may start the WAL over.
+     * Reports a committed batch of log entries that wrote about {@code bytes}. Must be called between batches, because
+     * it may reset the WAL.
      */
     public void batchCommitted(long entries, long bytes) {
         committed(1, entries, bytes);
     }
 
-    /** The same for several batches that were committed in one transaction. */
+    /**
+     * Reports several batches that were committed in one transaction. Must be called between transactions, because it
+     * may reset the WAL.
+     */
     public void committed(long batches, long entries, long bytes) {
         bytesSincePassive += bytes;
         batchesSincePassive += batches;
         entriesSincePassive += entries;
-        if (restartDue && running.tryLock()) { // held by persist(), it is due again after the next passive one
+        if (restartDue && running.tryLock()) { // if persist() holds the lock, the reset is tried later
             restartDue = false;
             long from = restartFromBytes;
             restartFromBytes = restart(RESTART_WAIT_MILLIS) ? WAL_BYTES_MAX : from + RETRY_BYTES;
@@ -224,9 +228,9 @@ public final class Checkpointer implements AutoCloseable {
     }
 
     /**
-     * Has the next batch start at the WAL's beginning. Unlocks {@link #running}.
+     * Resets the WAL, so that the next batch writes from its start. Unlocks {@link #running}.
      *
-     * @return whether it will; if not, a reader that began before goes on
+     * @return false if an older reader prevented the reset
      */
     private boolean restart(int waitMillis) {
         return restart(waitMillis, false);
@@ -251,7 +255,7 @@ public final class Checkpointer implements AutoCloseable {
         }
     }
 
-    /** Whoever closes waits for its end. */
+    /** Runs the pending background work. Synchronized so that {@link #close} can wait for it. */
     private synchronized void run() {
         try {
             do {
@@ -275,21 +279,20 @@ public final class Checkpointer implements AutoCloseable {
         }
         checkpointDue = false;
         long frames = checkpoint();
-        // So that the writer, when it finishes the job, finds little to sync.
+        // Leaves little for the writer to sync when it completes the checkpoint.
         database.syncFile();
         restartDue = frames * frameBytes >= restartFromBytes;
     }
 
     /**
-     * Makes what is committed durable.
+     * Makes all committed transactions durable.
      *
-     * <p>Whatever was committed before this call is in one of two places. Either it is still in the WAL: then
-     * syncing the WAL makes it durable, because recovery replays all of a WAL, whatever part of it is in the file
-     * already. Or the WAL was started over since: that happens only after a checkpoint of all of it, which syncs
-     * WAL, file, in this order, before it counts as done. The sync is explicit because a passive checkpoint that an
-     * old reader holds back syncs nothing.
+     * <p>A transaction committed before this call is in one of two places. If it is still in the WAL, syncing the WAL
+     * makes it durable, because recovery replays the whole WAL. Otherwise the WAL has been reset since, which happens
+     * only after a complete checkpoint has synced the WAL and then the database file. The sync here is explicit,
+     * because a passive checkpoint that is held back by an old reader syncs nothing.
      *
-     * @return the applied index that survives the loss of power
+     * @return the applied index that survives a power loss
      */
     public long persist() throws IOException {
         long durable = appliedIndex.getAsLong();
@@ -299,7 +302,7 @@ public final class Checkpointer implements AutoCloseable {
         return durable;
     }
 
-    /** Returns how many frames the WAL has, in the file or not. */
+    /** Runs a passive checkpoint. Returns the number of frames in the WAL, checkpointed or not. */
     private long checkpoint() {
         running.lock();
         try (ResultSet result = passive.executeQuery()) {
@@ -318,7 +321,7 @@ public final class Checkpointer implements AutoCloseable {
     public void close() {
         closed = true;
         awaitWork();
-        running.lock(); // a call of persist() may be under way
+        running.lock(); // persist() may be running
         try {
             connection.close();
         } catch (SQLException e) {
@@ -331,6 +334,9 @@ public final class Checkpointer implements AutoCloseable {
         }
     }
 
-    /** At once on the thread that works: it found the error after which the store is let go. */
+    /**
+     * Waits for the background work. Returns at once on the checkpoint thread itself, which closes the store after a
+     * fatal error.
+     */
     private synchronized void awaitWork() {}
 }

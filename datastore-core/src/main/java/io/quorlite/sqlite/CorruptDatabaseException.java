@@ -1,8 +1,8 @@
 package io.quorlite.sqlite;
 
 /**
- * Stored data failed its checksum or contradicts itself. Nothing of it may be served: the node stops
- * and is rebuilt from its peers.
+ * Thrown if stored data fails its checksum or is inconsistent. The data must not be served, and has to be restored from
+ * another member.
  */
 public sealed class CorruptDatabaseException extends StorageException permits MissingRowException {
     private static final long serialVersionUID = 1;

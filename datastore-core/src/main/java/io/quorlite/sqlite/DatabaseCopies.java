@@ -22,36 +22,41 @@ import org.sqlite.SQLiteConnection;
 import org.sqlite.SQLiteErrorCode;
 
 /**
- * Copies a live database, and looks into copies. Stateless.
+ * Creates copies of a live database, and opens and checks such copies. Stateless.
  *
- * <p>The copy is made with SQLite's online backup, in one step: page by page inside one read transaction, which in WAL
- * mode sees one state and keeps nobody from writing. In several steps it would begin anew at each write in between.
- * {@code VACUUM INTO} would give a smaller file, but builds every tree again, at several times the CPU, beside a node
- * that serves. While a copy is made the WAL cannot be started over.
+ * <p>A copy is made with SQLite's online backup in a single step, inside one read transaction, which in WAL mode sees a
+ * consistent snapshot and does not block writers. With several steps, the backup would restart after every write.
+ * {@code VACUUM INTO} would give a smaller file, but rebuilds every B-tree and takes several times the CPU from a
+ * serving node. The WAL cannot be reset while a copy is being made.
  */
 public final class DatabaseCopies {
-    /** Says that nobody changes the file: no locks, no WAL, nothing made beside it. */
+    /** The URI parameter for a file that never changes. SQLite then uses no locks and creates no WAL or other files. */
     private static final String IMMUTABLE = "?immutable=1";
 
-    /** One part of so many of a copy's length stays free: the member goes on writing beside it. */
+    /** A copy must leave 1/16 of its size free on the disk, because the member keeps writing meanwhile. */
     private static final int FREE_SHARE = 16;
 
-    /** SQLite's instructions from one look at the pace to the next: some tens of microseconds. */
+    /** The number of SQLite bytecode instructions between two calls of the throttle: some tens of microseconds. */
     private static final int STEP_INSTRUCTIONS = 1_000;
 
-    // SQLite's file format: where its first page has what, and when the number of pages there is to be believed.
+    // The size of SQLite's file header, and offsets in it. The page count is valid only if the counters at CHANGES_AT
+    // and COUNTED_AT match.
     private static final int HEAD_BYTES = 100;
     private static final int PAGE_BYTES_AT = 16;
     private static final int CHANGES_AT = 24;
     private static final int PAGES_AT = 28;
     private static final int COUNTED_AT = 92;
 
-    /** {@code quick_check} takes a table's name for a number that begins like one. */
+    /** Matches table names that start like a number, which {@code quick_check} would parse as its error limit. */
     private static final Pattern LIKE_A_NUMBER = Pattern.compile("[+-]?[0-9]");
 
     private DatabaseCopies() {}
 
-    /** @param source a read connection of its own; stays open */
+    /**
+     * Writes a synced copy of a database to {@code target}, which must not exist.
+     *
+     * @param source a dedicated read connection, which stays open
+     */
     static void copy(SQLiteConnection source, Path target) throws IOException {
         if (Files.exists(target)) {
             throw new FileAlreadyExistsException(target.toString());
@@ -75,7 +80,7 @@ public final class DatabaseCopies {
     }
 
     /**
-     * A file system without a size of its own says 0 of everything, and is not asked.
+     * Checks that the disk has space for a copy. Skips the check on a file system that reports a total size of 0.
      *
      * @throws NoRoomException if a copy of {@code length} bytes would fill the disk
      */
@@ -88,9 +93,10 @@ public final class DatabaseCopies {
     }
 
     /**
-     * How long a database is by its own account: other files may lie behind it in the same one, and SQLite never comes to them.
+     * Returns a database's length in bytes according to its header. Other data may follow it in the same file, which
+     * SQLite never reads.
      *
-     * @param copy has no WAL
+     * @param copy a database file without a WAL
      */
     public static long length(Path copy) throws IOException {
         byte[] head;
@@ -101,18 +107,18 @@ public final class DatabaseCopies {
         if (head.length < HEAD_BYTES
                 || numbers.getInt(PAGES_AT) == 0
                 || numbers.getInt(CHANGES_AT) != numbers.getInt(COUNTED_AT)) {
-            return Files.size(copy); // then SQLite goes by that, too
+            return Files.size(copy); // SQLite also uses the file size in this case
         }
         int pageBytes = numbers.getShort(PAGE_BYTES_AT) & 0xffff;
         return (pageBytes == 1 ? 1L << 16 : pageBytes) * (numbers.getInt(PAGES_AT) & 0xffffffffL);
     }
 
-    /** Opens a copy for reading; nothing else may have it open. The caller closes it. */
+    /** Opens a copy read-only. Nothing else may have it open. The caller closes the connection. */
     public static Connection open(Path copy) throws SQLException {
         return SqliteDatabase.connectReader(copy, IMMUTABLE);
     }
 
-    /** The same for work that goes at a pace. */
+    /** Opens a copy read-only, with all its queries throttled by {@code pace}. The caller closes the connection. */
     public static Connection open(Path copy, Pace pace) throws SQLException {
         Connection connection = open(copy);
         try {
@@ -129,8 +135,8 @@ public final class DatabaseCopies {
     }
 
     /**
-     * What SQLite calls again and again while it works for a connection. Its C code stands between the caller and this:
-     * a failure is kept, as it must not be thrown through that, and ends the work.
+     * A progress handler that runs a step periodically while SQLite works. An exception must not propagate through
+     * SQLite's C code, so it is stored and the statement is aborted.
      */
     private static final class Steps extends ProgressHandler {
         private final Step step;
@@ -148,7 +154,7 @@ public final class DatabaseCopies {
         protected int progress() {
             try {
                 step.run();
-                return 0; // go on
+                return 0; // continue
             } catch (IOException e) {
                 failure = e;
                 return 1;
@@ -157,13 +163,13 @@ public final class DatabaseCopies {
     }
 
     /**
-     * Opens a copy to change it, without a WAL and without care for a crash: who is interrupted makes another. The
-     * caller closes it.
+     * Opens a copy for writing, without a WAL or crash safety. After a crash the copy must be recreated. The caller
+     * closes the connection.
      */
     public static Connection openForChange(Path copy) throws SQLException {
         Connection connection = SqliteDatabase.connect(copy, "", false, SqliteDatabase.COPY_CACHE_KIB);
         try (Statement statement = connection.createStatement()) {
-            statement.execute("PRAGMA locking_mode = EXCLUSIVE"); // first: a WAL then needs no file of shared memory
+            statement.execute("PRAGMA locking_mode = EXCLUSIVE"); // first, so that a WAL needs no shared-memory file
             statement.execute("PRAGMA journal_mode = MEMORY");
             statement.execute("PRAGMA synchronous = OFF");
             return connection;
@@ -173,11 +179,13 @@ public final class DatabaseCopies {
         }
     }
 
-    /** The same for what cannot be made again: each change is whole and durable, or did not happen. */
+    /**
+     * Opens a copy for atomic, durable writes, for a file that cannot be recreated. The caller closes the connection.
+     */
     public static Connection openDurably(Path copy) throws SQLException {
         Connection connection = SqliteDatabase.connect(copy, "", false, SqliteDatabase.COPY_CACHE_KIB);
         try (Statement statement = connection.createStatement()) {
-            statement.execute("PRAGMA locking_mode = EXCLUSIVE"); // as above
+            statement.execute("PRAGMA locking_mode = EXCLUSIVE"); // first, so that a WAL needs no shared-memory file
             statement.execute("PRAGMA journal_mode = DELETE");
             statement.execute("PRAGMA synchronous = FULL");
             return connection;
@@ -188,9 +196,9 @@ public final class DatabaseCopies {
     }
 
     /**
-     * Makes a new database with its tables, to be filled as {@link #openForChange} says. The caller closes it.
+     * Creates a database with its tables, and opens it like {@link #openForChange}. The caller closes the connection.
      *
-     * @param file does not exist, or is empty
+     * @param file a missing or empty file
      */
     public static Connection create(Path file, Tables<?> tables) throws SQLException {
         Connection connection = openForChange(file);
@@ -204,18 +212,19 @@ public final class DatabaseCopies {
     }
 
     /**
-     * Makes durable what was changed.
+     * Syncs a copy to disk.
      *
-     * @param copy closed
+     * @param copy a copy whose connection is closed
      */
     public static void sync(Path copy) throws IOException {
         DatabaseFiles.sync(copy);
     }
 
     /**
-     * Writes all rows to a new file, in which nothing is left of deleted ones. Its end is not synced yet.
+     * Writes all rows to a new file with {@code VACUUM INTO}, which leaves no trace of deleted rows. The end of the
+     * file is not synced.
      *
-     * @param target does not exist, or is empty
+     * @param target a missing or empty file
      */
     public static void condense(Connection source, Path target, Pace pace) throws IOException, SQLException {
         requireRoom(condensedBytes(source), directoryOf(target));
@@ -233,7 +242,10 @@ public final class DatabaseCopies {
         }
     }
 
-    /** Free pages stay behind: those of a backup that was loaded are as many as it was long. */
+    /**
+     * Estimates the size of a vacuumed copy. Free pages are excluded: after a restore they can be as large as the
+     * backup.
+     */
     static long condensedBytes(Connection source) throws SQLException {
         return new DatabasePages(source).size().inUseBytes();
     }
@@ -254,10 +266,10 @@ public final class DatabaseCopies {
     }
 
     /**
-     * Checks the trees that a copy's rows are in. Not what virtual tables think of theirs: a full-text index says that it is damaged
-     * where clients only changed what it was made of.
+     * Checks a copy's B-trees. Skips the checks of virtual tables, because a full-text index reports corruption if
+     * clients merely changed its content table.
      *
-     * @throws CorruptDatabaseException if they are damaged
+     * @throws CorruptDatabaseException if a B-tree is corrupt
      */
     public static void checkTrees(Connection connection) throws SQLException {
         if (SqliteDatabase.number(
@@ -289,7 +301,11 @@ public final class DatabaseCopies {
         }
     }
 
-    /** @param what a table, or how many faults are told at most: then all is checked */
+    /**
+     * Runs {@code PRAGMA quick_check}.
+     *
+     * @param what a table name, or the maximum number of errors to report, which checks the whole database
+     */
     private static void check(Connection connection, String what) throws SQLException {
         try (Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery("PRAGMA quick_check(" + what + ")")) {

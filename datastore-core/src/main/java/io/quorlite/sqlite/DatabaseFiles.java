@@ -12,32 +12,38 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Puts a database file in the place of another so that a crash at any point leaves the one
- * or the other, whole. Stateless.
+ * Replaces a database file atomically: a crash at any point leaves either the old or the new file
+ * intact. Stateless.
  *
- * <p>The danger is the WAL: SQLite would replay the old database's WAL into the new file. So the switch is decided by
- * one rename, after which start-up always rolls forward:
+ * <p>The danger is that SQLite would replay the old database's WAL into the new file. One rename is therefore the
+ * commit point, after which start-up always rolls forward:
  *
  * <pre>
- *   1. copy      -> X.install   atomic rename, directory synced: decided
- *   2. X-wal, X-shm, X-journal  deleted, directory synced: nothing left that could be replayed
- *   3. X.install -> X           atomic rename over the old file, directory synced: done
+ *  1. copy -> X.install        atomic rename, directory synced: the commit point
+ *  2. X-wal, X-shm, X-journal  deleted, directory synced: nothing is left to replay
+ *  3. X.install -> X           atomic rename over the old file, directory synced: done
  * </pre>
  */
 public final class DatabaseFiles {
     private static final Logger log = LoggerFactory.getLogger(DatabaseFiles.class);
 
-    /** The end of a name: what is copied there from another file system, and may not be whole. */
+    /** The suffix of a file that is being copied from another file system, and may be incomplete. */
     private static final String COMING = ".coming";
 
-    /** In a file's header: which version of SQLite's reads it. https://sqlite.org/fileformat.html#file_format_version_numbers */
+    /**
+     * The offset of the read version in SQLite's file header. See
+     * https://sqlite.org/fileformat.html#file_format_version_numbers
+     */
     private static final int READ_VERSION_AT = 19;
 
     private static final int READ_VERSION_OF_WAL = 2;
 
     private DatabaseFiles() {}
 
-    /** Whether whoever has the file open has a WAL beside it. Without, nothing tells from outside that it is in use. */
+    /**
+     * Returns whether the file is in WAL mode, so that a {@code -wal} file shows when it is open. In other modes, no
+     * file shows that.
+     */
     public static boolean isForWal(Path file) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
             byte[] header = in.readNBytes(READ_VERSION_AT + 1);
@@ -45,24 +51,24 @@ public final class DatabaseFiles {
         }
     }
 
-    /** The file whose name has {@code suffix} behind that of {@code file}. */
+    /** Returns the path of {@code file} with {@code suffix} appended to its name. */
     public static Path sibling(Path file, String suffix) {
         return file.resolveSibling(file.getFileName() + suffix);
     }
 
-    /** Where databases are kept that have numbers for names, and go with the database {@code file}. */
+    /** Returns the directory of the SQL databases that belong to the key-value database {@code file}. */
     public static Path numberedBeside(Path file) {
         return file.resolveSibling("sql");
     }
 
-    /** The one with that number in {@code directory}. */
+    /** Returns the path of the database with this id in {@code directory}. */
     public static Path numbered(Path directory, long id) {
         return directory.resolve(Long.toHexString(id) + ".db");
     }
 
     /**
-     * Puts {@code copy}, verified, in the place of {@code file}, which nobody has open. Quick on one file system; the
-     * database may have a disk of its own.
+     * Replaces {@code file}, which must not be open, with the verified {@code copy}. This is a rename within one file
+     * system; across file systems the data is copied first.
      */
     public static void replace(Path copy, Path file) throws IOException {
         Path decided = sibling(file, ".install");
@@ -80,14 +86,14 @@ public final class DatabaseFiles {
         finishInstall(file);
     }
 
-    /** Whether there is a database, or one that was decided to come there. */
+    /** Returns whether the database file exists, or a committed replacement is waiting to be installed. */
     public static boolean exists(Path file) {
         return Files.exists(file) || Files.exists(sibling(file, ".install"));
     }
 
-    /** Finishes a replacement that was decided. Before every opening. */
+    /** Completes an interrupted replacement that had reached its commit point. Must be called before every open. */
     static void finishInstall(Path file) throws IOException {
-        Files.deleteIfExists(sibling(file, COMING)); // half of one, that nothing was decided on
+        Files.deleteIfExists(sibling(file, COMING)); // a partial copy from before the commit point
         Path decided = sibling(file, ".install");
         if (!Files.exists(decided)) {
             return;
@@ -107,7 +113,7 @@ public final class DatabaseFiles {
         }
     }
 
-    /** Syncs the directory {@code file} is in, so that the file's entry survives. */
+    /** Syncs the directory that contains {@code file}, so that its directory entry survives a crash. */
     public static void syncDirectory(Path file) throws IOException {
         Path directory = file.toAbsolutePath().getParent();
         if (directory == null) {

@@ -9,9 +9,9 @@ import java.sql.Statement;
 /** Counts a database's pages on one connection. Not thread-safe; its statements close with the connection. */
 public final class DatabasePages {
     /**
-     * The size of a new database's pages; one made earlier keeps its own, see {@link #bytes}. A commit writes whole
-     * pages to the WAL, which is for small ones; what a page costs on its way through the WAL hardly depends on its
-     * size, which is for large ones where many write.
+     * The page size of a new database. An existing database keeps its own; see {@link #bytes}. This is a compromise. A
+     * commit writes whole pages to the WAL, which favours small pages. The overhead for each page hardly depends on its
+     * size, which favours large pages under heavy write load.
      */
     public static final int BYTES = 8192;
 
@@ -25,7 +25,10 @@ public final class DatabasePages {
         bytes = bytes(connection);
     }
 
-    /** Settles what is fixed with the first page of a database, which switching to WAL writes. */
+    /**
+     * Sets the page size and auto-vacuum mode. Must precede the first page write, such as the switch to WAL mode, which
+     * fixes both.
+     */
     static void settle(Connection connection) throws SQLException {
         try (Statement statement = connection.createStatement()) {
             statement.executeUpdate("PRAGMA page_size = " + BYTES);
@@ -33,7 +36,7 @@ public final class DatabasePages {
         }
     }
 
-    /** How large the pages of this database are. */
+    /** Returns the database's page size. */
     static long bytes(Connection connection) throws SQLException {
         return SqliteDatabase.number(connection, "PRAGMA page_size");
     }
@@ -42,12 +45,12 @@ public final class DatabasePages {
         return number(count);
     }
 
-    /** How many of them are free. */
+    /** Returns the number of free pages. */
     public long free() throws SQLException {
         return number(free);
     }
 
-    /** How many of them are not. */
+    /** Returns the number of pages in use. */
     public long used() throws SQLException {
         return count() - free();
     }

@@ -1,9 +1,9 @@
 package io.quorlite.sqlite;
 
 /**
- * The database's size.
+ * The size of a database.
  *
- * @param totalBytes all pages, free ones included; not the WAL, which is bounded and starts over
- * @param inUseBytes without the free pages, which are used again before the file grows
+ * @param totalBytes the size of all pages, including free ones; excludes the WAL, whose size is limited
+ * @param inUseBytes the size without free pages, which are reused before the file grows
  */
 public record DatabaseSize(long totalBytes, long inUseBytes) {}

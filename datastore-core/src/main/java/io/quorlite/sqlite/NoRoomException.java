@@ -1,6 +1,6 @@
 package io.quorlite.sqlite;
 
-/** There is no room for a copy, which was not begun. */
+/** Thrown before a copy is started if the disk lacks space for it. */
 public final class NoRoomException extends StorageException {
     private static final long serialVersionUID = 1;
 

@@ -6,21 +6,24 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Leaves cores and disk to a member that serves: whoever works on a copy beside it rests after each little piece in which
- * there were writes, for several times as long as the piece took. Where others need the machine, work takes longer, and so
- * do the rests; where nobody writes there are none. For one thread, which an interrupt keeps from resting.
+ * A throttle for background work on a copy, which leaves CPU and disk capacity to the serving member. After each short
+ * slice of work during which the member had writes, it sleeps for several times the slice's duration. Sleeps thus grow
+ * on a busy machine, and are skipped if there are no writes. Not thread-safe; an interrupted thread does not sleep.
  */
 public final class Pace {
-    /** Times as long as the work: of two busy cores, a twelfth is taken. */
+    /** The sleep time as a multiple of the work time. The work then takes a twelfth of two busy cores. */
     private static final int RESTS = 5;
 
-    /** Long enough that waking up costs little beside it, short enough that nobody waits for long. */
+    /**
+     * The length of a work slice: long enough to amortize the wake-up, and short enough not to delay other threads
+     * much.
+     */
     private static final long PIECE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
-    /** After what took unusually long, such as a wait for the disk. */
+    /** The longest sleep, which matters after an unusually long slice such as a wait for the disk. */
     private static final long REST_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
-    private final @Nullable LongSupplier writes; // null for no rests
+    private final @Nullable LongSupplier writes; // null if unthrottled
     private long seen;
     private long began = System.nanoTime();
 
@@ -29,17 +32,21 @@ public final class Pace {
         this.seen = writes == null ? 0 : writes.getAsLong();
     }
 
-    /** For work that others wait for. */
+    /** Returns a throttle that never sleeps, for work that something is waiting for. */
     public static Pace full() {
         return new Pace(null);
     }
 
-    /** @param writes a number that changes with each write, such as the revision */
+    /**
+     * Returns a throttle that sleeps while the member has writes.
+     *
+     * @param writes supplies a number that changes with each write, such as the revision
+     */
     public static Pace beside(LongSupplier writes) {
         return new Pace(writes);
     }
 
-    /** To be called often; rests when it is time for that. */
+    /** Sleeps if a work slice has ended and there were writes during it. Should be called frequently. */
     public void step() {
         long worked = System.nanoTime() - began;
         if (writes == null || worked < PIECE_NANOS) {

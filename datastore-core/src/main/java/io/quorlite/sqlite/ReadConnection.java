@@ -7,7 +7,7 @@ import java.sql.SQLException;
 /**
  * A read-only connection with its prepared statements. Not thread-safe: one thread borrows it at a time.
  *
- * @param <R> what reads the tables on it
+ * @param <R> the type that reads the tables on this connection
  */
 public final class ReadConnection<R> implements AutoCloseable {
     private final Connection connection;
@@ -29,8 +29,8 @@ public final class ReadConnection<R> implements AutoCloseable {
     }
 
     /**
-     * A transaction around several queries spares each the cost of one of its own; for a single query it would be a
-     * cost. So the first query may see another state than those after it.
+     * Begins a transaction before the second query of a read. One transaction is cheaper for several queries, but a
+     * pure cost for a single one. The first query may therefore see an older state than the later ones.
      */
     private void beforeQuery() {
         if (queries == 1) {
@@ -39,7 +39,7 @@ public final class ReadConnection<R> implements AutoCloseable {
         queries++;
     }
 
-    /** Ends a read: whatever this connection held open it lets go. */
+    /** Ends a read, and its transaction if one was begun. */
     public void end() {
         boolean transaction = queries > 1;
         queries = 0;

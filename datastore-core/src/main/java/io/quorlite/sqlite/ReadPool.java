@@ -9,10 +9,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A fixed number of read connections. A thread that finds none free waits; there are as many as threads that read.
+ * A fixed-size pool of read connections, sized to the number of reading threads. A thread waits if none is free.
  * Thread-safe.
  *
- * @param <R> what reads the tables on one connection
+ * @param <R> the type that reads the tables on one connection
  */
 public final class ReadPool<R> implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ReadPool.class);
@@ -20,8 +20,8 @@ public final class ReadPool<R> implements AutoCloseable {
 
     private final int size;
     /**
-     * Who reads next takes the connection used last, whose pages are in its cache; those that
-     * are not needed take no memory.
+     * The free connections in LIFO order, so that the next read gets a warm page cache and unused connections take no
+     * memory.
      */
     private final LinkedBlockingDeque<ReadConnection<R>> free;
 
@@ -49,7 +49,7 @@ public final class ReadPool<R> implements AutoCloseable {
     private ReadConnection<R> borrow() {
         try {
             while (!closed) {
-                // Wakes up now and then to notice that the pool was closed.
+                // Wakes up every second to notice that the pool was closed.
                 ReadConnection<R> connection = free.poll(1, TimeUnit.SECONDS);
                 if (connection != null) {
                     return connection;
@@ -62,14 +62,15 @@ public final class ReadPool<R> implements AutoCloseable {
         throw new IllegalStateException("the database is closed");
     }
 
-    /** Closes the connections as they come back. */
+    /** Closes the connections, waiting for borrowed ones to be returned. */
     @Override
     public void close() {
         closed = true;
         for (int i = 0; i < size; i++) {
             ReadConnection<R> connection = reclaim();
             if (connection == null) {
-                // Closing it under its reader could crash the process; left open it costs the next start a recovery.
+                // Closing a connection that is in use could crash the process. Leaving it open only costs a WAL
+                // recovery at the next start.
                 log.warn("a read did not end in {} s, its connection stays open", CLOSE_WAIT_SECONDS);
                 return;
             }

@@ -16,35 +16,38 @@ import org.sqlite.SQLiteConfig;
 import org.sqlite.SQLiteConnection;
 
 /**
- * The database file and its connections: one that writes, a fixed number that read, and more on demand for long reads.
- * Owns settings and the order of closing. Thread-safe, but the connections are not.
+ * A database file and its connections: one writer, a fixed pool of readers, and more readers on demand for long reads.
+ * Defines their settings and the order of closing. Thread-safe, but the connections are not.
  *
- * <p>WAL mode with {@code synchronous=NORMAL}: a commit is not synced. What the loss of power takes is replayed from
- * the Raft log, which is cut only where {@link Checkpointer#persist()} said so.
+ * <p>Uses WAL mode with {@code synchronous=NORMAL}, so a commit is not synced. Transactions lost in a power failure are
+ * replayed from the Raft log, which is compacted only up to the index that {@link Checkpointer#persist()} returned.
  *
- * <p>In this process nobody else may open and close the main database file: POSIX drops a process's locks on a file
- * when it closes any descriptor of it. The channel kept here for syncing is closed last for this reason.
+ * <p>No other code in this process may open and close the database file, because POSIX releases all of a process's
+ * locks on a file when any descriptor of it is closed. For this reason, the channel used for syncing is closed last.
  *
- * @param <R> what reads the tables on one connection
+ * @param <R> the type that reads the tables on one connection
  */
 public final class SqliteDatabase<R> implements AutoCloseable {
-    /** To this size SQLite cuts a WAL file that grew beyond it when it starts it over. */
+    /** The size to which SQLite truncates a larger WAL file when it resets the WAL. */
     private static final long WAL_KEPT_BYTES = Checkpointer.WAL_BYTES_MAX + Checkpointer.WAL_BYTES_MAX / 4;
 
-    /** Of copies that are worked on as a whole. */
+    /** The page cache size for bulk work on a copy. */
     static final int COPY_CACHE_KIB = 16 << 10;
 
-    /** New rows go to the end of their table, and nobody reads them here again: more of them in memory would be of no use. */
+    /**
+     * The writer's page cache size. New rows are appended and not read again by the writer, so a larger cache would not
+     * help.
+     */
     private static final int WRITER_CACHE_KIB = 4 << 10;
 
     private static final int READER_CACHE_KIB = 4 << 10;
 
-    /** What connections keep in memory at most, each for itself. */
+    /** The page cache size of each connection. */
     public record Caches(int writerKib, int readerKib) {
         static final Caches DEFAULT = new Caches(WRITER_CACHE_KIB, READER_CACHE_KIB);
     }
 
-    /** Nobody but a foreign process ever makes us wait for a lock this long. */
+    /** The busy timeout. Only another process can hold a lock for this long. */
     private static final int BUSY_MILLIS = 10_000;
 
     private final Path file;
@@ -72,16 +75,16 @@ public final class SqliteDatabase<R> implements AutoCloseable {
     }
 
     /**
-     * Opens the database, which is made where it is missing.
+     * Opens the database with the default cache sizes, creating it if it is missing.
      *
-     * @param path the database file; its directory exists, and the process has it for itself
-     * @param readConnections how many reads go on at the same time; more wait
+     * @param path the database file; its directory must exist and belong to this process alone
+     * @param readConnections the number of concurrent reads; further reads wait
      */
     public static <R> SqliteDatabase<R> open(Path path, Tables<R> tables, int readConnections) throws IOException {
         return open(path, tables, readConnections, Caches.DEFAULT);
     }
 
-    /** The same for one of many. */
+    /** Opens the database with the given cache sizes, creating it if it is missing. */
     public static <R> SqliteDatabase<R> open(Path path, Tables<R> tables, int readConnections, Caches caches)
             throws IOException {
         Path file = path.toAbsolutePath();
@@ -126,7 +129,7 @@ public final class SqliteDatabase<R> implements AutoCloseable {
     private static SQLiteConnection openWriter(Path file, Tables<?> tables, Caches caches) throws SQLException {
         SQLiteConnection connection = connect(file, "", false, caches.writerKib());
         try {
-            // A new database is made with a rollback journal and fully synced: its schema is never lost.
+            // A new database is created with a rollback journal and fully synced, so its schema is never lost.
             prepare(connection, tables);
             try (Statement statement = connection.createStatement()) {
                 try (ResultSet mode = statement.executeQuery("PRAGMA journal_mode = WAL")) {
@@ -137,7 +140,7 @@ public final class SqliteDatabase<R> implements AutoCloseable {
                 statement.executeUpdate("PRAGMA synchronous = NORMAL");
                 statement.executeUpdate("PRAGMA wal_autocheckpoint = 0");
                 statement.execute("PRAGMA journal_size_limit = " + WAL_KEPT_BYTES);
-                // What the last life left in the WAL goes through the file and a sync before anything builds on it.
+                // Checkpoint and sync what the previous process left in the WAL before building on it.
                 statement.execute("PRAGMA wal_checkpoint(TRUNCATE)");
             }
             return connection;
@@ -161,7 +164,7 @@ public final class SqliteDatabase<R> implements AutoCloseable {
         }
     }
 
-    /** The only number that {@code query} answers. */
+    /** Runs a query and returns its single integer result. */
     public static long number(Connection connection, String query) throws SQLException {
         try (Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery(query)) {
@@ -172,7 +175,11 @@ public final class SqliteDatabase<R> implements AutoCloseable {
         }
     }
 
-    /** @param parameters as in SQLite's URI file names, from the question mark on; or empty */
+    /**
+     * Opens a read-only connection.
+     *
+     * @param parameters SQLite URI parameters, including the question mark; or an empty string
+     */
     static SQLiteConnection connectReader(Path file, String parameters) throws SQLException {
         return connect(file, parameters, true, READER_CACHE_KIB);
     }
@@ -182,13 +189,13 @@ public final class SqliteDatabase<R> implements AutoCloseable {
         config.setReadOnly(readOnly);
         config.setBusyTimeout(BUSY_MILLIS);
         config.setCacheSize(-cacheKib);
-        config.setGetGeneratedKeys(false); // else the driver prepares and runs a query of its own after each insertion
-        // As a URI, because a path may contain characters that mean something in a JDBC URL.
+        config.setGetGeneratedKeys(false); // otherwise sqlite-jdbc runs an extra query after each insert
+        // Use a URI, because a path may contain characters that are special in a JDBC URL.
         String uri = "file:" + file.toAbsolutePath().toUri().getRawPath() + parameters;
         return (SQLiteConnection) config.createConnection("jdbc:sqlite:" + uri);
     }
 
-    /** The connection of the apply thread. */
+    /** Returns the write connection, which belongs to the apply thread. */
     public SQLiteConnection writer() {
         return writer;
     }
@@ -197,7 +204,7 @@ public final class SqliteDatabase<R> implements AutoCloseable {
         return readers;
     }
 
-    /** A read connection of its own for a read that takes long; the caller closes it. */
+    /** Opens a dedicated read connection for a long read. The caller closes it. */
     public ReadConnection<R> openReader() {
         try {
             return new ReadConnection<>(connectReader(), tables);
@@ -218,7 +225,7 @@ public final class SqliteDatabase<R> implements AutoCloseable {
         }
     }
 
-    /** Writes a consistent, synced copy to {@code target}, which does not exist, while writes go on. */
+    /** Writes a consistent, synced copy to {@code target}, which must not exist. Does not block writes. */
     public void copyTo(Path target) throws IOException {
         try (SQLiteConnection source = connectReader()) {
             DatabaseCopies.copy(source, target);
@@ -235,7 +242,7 @@ public final class SqliteDatabase<R> implements AutoCloseable {
         }
     }
 
-    /** A connection that can run checkpoints; the caller closes it before this database. */
+    /** Opens a connection for checkpoints. The caller must close it before this database. */
     Connection openCheckpointer() throws SQLException {
         Connection connection = connect(file, "", false, caches.readerKib());
         try (Statement statement = connection.createStatement()) {
@@ -245,7 +252,7 @@ public final class SqliteDatabase<R> implements AutoCloseable {
         return connection;
     }
 
-    /** How large the WAL is, as a file. */
+    /** Returns the size of the WAL file. */
     public long walBytes() {
         try {
             return Files.size(wal);
@@ -266,7 +273,7 @@ public final class SqliteDatabase<R> implements AutoCloseable {
         channel.force(false);
     }
 
-    /** Readers first, the writer last: the last one to close moves the WAL into the file and removes it. */
+    /** Closes the readers, then the writer. As the last connection, the writer checkpoints the WAL and deletes it. */
     @Override
     public void close() {
         readers.close();
@@ -274,7 +281,10 @@ public final class SqliteDatabase<R> implements AutoCloseable {
         closeChannel();
     }
 
-    /** The writer first: a connection that only reads leaves the WAL as it is when it is the last to close. */
+    /**
+     * Closes the writer, then the readers, to avoid a checkpoint: a read-only connection that closes last leaves the
+     * WAL untouched.
+     */
     public void abandon() {
         closeWriter();
         readers.close();

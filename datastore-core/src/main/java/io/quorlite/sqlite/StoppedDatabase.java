@@ -11,11 +11,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.sqlite.SQLiteConnection;
 
-/** A database that nobody has open. Stateless. */
+/** Read-only access to a database file that is not in use. Stateless. */
 public final class StoppedDatabase {
     private static final Logger log = LoggerFactory.getLogger(StoppedDatabase.class);
 
-    /** What is read on a connection. */
+    /** A read operation on a connection. */
     @FunctionalInterface
     public interface Question<T> {
         T ask(Connection connection) throws SQLException;
@@ -24,10 +24,11 @@ public final class StoppedDatabase {
     private StoppedDatabase() {}
 
     /**
-     * Asks it something; changes nothing. SQLite would write beside a database that a crash left, also where it only
-     * reads: it is shown a second name of the file, and a copy of the WAL. Nothing of that is left behind.
+     * Reads from the database without modifying any of its files. After a crash, SQLite would write recovery files even
+     * for a read, so it is given a temporary hard link to the file and a copy of the WAL.
      *
-     * @return null where there is none, or where its file system knows no second names
+     * @return the result; null if the file is missing or about to be replaced, or the file system does not support hard
+     *     links
      */
     public static <T> @Nullable T ask(Path file, Question<T> question) throws IOException {
         if (!Files.exists(file) || Files.exists(DatabaseFiles.sibling(file, ".install"))) {
@@ -55,10 +56,11 @@ public final class StoppedDatabase {
     }
 
     /**
-     * Copies it with all that its WAL has, and changes nothing. The copy is durable when this returns.
+     * Copies the database, including the contents of its WAL, without modifying it. The copy is durable when this
+     * method returns.
      *
-     * @param target does not exist
-     * @throws IOException also where there is nothing to copy
+     * @param target a path that does not exist
+     * @throws IOException if copying fails or there is no database
      */
     public static void copy(Path file, Path target) throws IOException {
         IOException[] failure = new IOException[1];
@@ -78,12 +80,15 @@ public final class StoppedDatabase {
         }
     }
 
-    /** In the same directory: the database may have a disk of its own. */
+    /**
+     * Returns the path of the temporary hard link. It is in the same directory, because the database may be on its own
+     * file system.
+     */
     private static Path secondName(Path file) {
         return DatabaseFiles.sibling(file, ".looked-at");
     }
 
-    /** Removes what a question leaves when its process is killed. */
+    /** Deletes the temporary files of {@link #ask}, which remain if the process is killed. */
     static void forget(Path file) throws IOException {
         for (String suffix : new String[] {"", "-wal", "-shm"}) {
             Files.deleteIfExists(DatabaseFiles.sibling(secondName(file), suffix));

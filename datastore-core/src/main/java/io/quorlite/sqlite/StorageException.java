@@ -4,8 +4,8 @@ import java.sql.SQLException;
 import org.sqlite.SQLiteErrorCode;
 
 /**
- * The database could not be read or written. The node stops on it: SQLite goes on after a failed sync as if nothing had
- * happened, so nothing is tried again.
+ * Thrown if the database cannot be read or written. The node stops instead of retrying, because SQLite continues after
+ * a failed sync as if it had succeeded.
  */
 public class StorageException extends RuntimeException {
     private static final long serialVersionUID = 1;
@@ -19,7 +19,9 @@ public class StorageException extends RuntimeException {
     }
 
     /**
-     * What {@code cause} means when it came while {@code attempted}: damage that SQLite noticed itself is told apart.
+     * Wraps an SQLite error, as a {@link CorruptDatabaseException} if SQLite detected corruption.
+     *
+     * @param attempted the operation that failed, for the message
      */
     public static StorageException of(String attempted, SQLException cause) {
         int primary = cause.getErrorCode() & 0xff;

@@ -6,8 +6,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * Syncs a large file piece by piece while SQLite writes it. All at once, at its end, the disk would be busy with it for long,
- * and who has to sync a few bytes of a log would wait. For one thread.
+ * Syncs a large file incrementally while SQLite writes it. A single sync at the end would occupy the disk for long, and
+ * delay the Raft log's syncs. Not thread-safe.
  */
 final class SyncedGrowth implements AutoCloseable {
     private static final long PIECE_BYTES = 2 << 20;
@@ -19,12 +19,12 @@ final class SyncedGrowth implements AutoCloseable {
         this.file = file;
     }
 
-    /** @param file is made where there is none */
+    /** Opens {@code file} for syncing, creating it if it is missing. */
     static SyncedGrowth of(Path file) throws IOException {
         return new SyncedGrowth(FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE));
     }
 
-    /** To be called often. */
+    /** Syncs the file if it has grown by a full chunk since the last sync. Should be called frequently. */
     void look() throws IOException {
         long size = file.size();
         if (size - synced >= PIECE_BYTES) {

@@ -4,17 +4,15 @@ import java.sql.Connection;
 import java.sql.SQLException;
 
 /**
- * The tables that a state machine has in its database: how they are made, brought up to date, and read.
+ * The schema of a state machine's database: how its tables are created, migrated and read.
  *
- * @param <R> what reads them on one connection, with its prepared statements
+ * @param <R> the type that reads the tables on one connection, with its prepared statements
  */
 public interface Tables<R> {
-    /** Makes them in a new database, in the transaction that is open. */
+    /** Creates the tables in a new database, within the open transaction. */
     void create(Connection connection) throws SQLException;
 
-    /**
-     * Checks that those of an existing database are known; brings older ones up to date, in a transaction of its own.
-     */
+    /** Checks that an existing database has a known schema, and migrates an older one in its own transaction. */
     void update(Connection connection) throws SQLException;
 
     /** Prepares a reader, whose statements close with the connection. It runs {@code beforeQuery} before each query. */

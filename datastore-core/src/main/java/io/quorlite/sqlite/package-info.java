@@ -1,7 +1,8 @@
 /**
- * SQLite files for state machines that a log makes durable: connections, checkpoints, consistent copies out and in.
- * Knows no table: whoever has some brings {@link io.quorlite.sqlite.Tables}. Begin with
- * {@link io.quorlite.sqlite.SqliteDatabase}; {@code DESIGN.md} beside this file says why it is as it is.
+ * SQLite files for state machines whose durability comes from a log: connections, checkpoints, and creating and
+ * installing consistent copies. The package defines no tables; each user supplies its own
+ * {@link io.quorlite.sqlite.Tables}. Start with {@link io.quorlite.sqlite.SqliteDatabase}. {@code DESIGN.md} in this
+ * directory explains the design.
  */
 @NullMarked
 package io.quorlite.sqlite;

@@ -20,7 +20,10 @@ import java.util.Calendar;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Columns by name: each getter finds the column and asks for its number. */
+/**
+ * The {@code ResultSet} getters that take a column label. Each looks up the column index and delegates to the getter by
+ * index.
+ */
 interface ByLabel extends ResultSet {
     @Override
     default @Nullable Array getArray(String label) throws SQLException {

@@ -1,6 +1,6 @@
 /**
- * JDBC for replicated SQLite databases. {@link io.quorlite.jdbc.QuorliteDataSource} is where programs begin; what they get
- * from it talks to a database through a {@link io.quorlite.jdbc.session.Session}.
+ * The JDBC driver for replicated SQLite databases. Applications start with {@link io.quorlite.jdbc.QuorliteDataSource}.
+ * Each connection accesses its database through a {@link io.quorlite.jdbc.session.Session}.
  */
 @NullMarked
 package io.quorlite.jdbc;
