@@ -17,7 +17,10 @@ import org.jspecify.annotations.NullMarked;
 @AnalyzeClasses(packages = "io.quorlite.remote", importOptions = ImportOption.DoNotIncludeTests.class)
 @SingleJdk
 class ArchitectureTest {
-    /** It is loaded into other people's applications: they get no store, no SQLite, and no protobuf to quarrel with theirs. */
+    /**
+     * The client runs in users' applications, so it must not pull in the datastore, SQLite, or a protobuf version that
+     * conflicts with theirs.
+     */
     @ArchTest
     static final ArchRule BRINGS_THE_PORT_AND_GRPC_ALONE = classes()
             .should()

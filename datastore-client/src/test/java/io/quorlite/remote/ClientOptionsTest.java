@@ -9,7 +9,7 @@ import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A password is not shown to others. Nothing is connected to: that comes with the first session. */
+/** Tests that passwords are not exposed. No connection is made, since that happens only when a session opens. */
 class ClientOptionsTest {
     private static DatabaseUrl url(String hostAndOptions) {
         String[] parts = hostAndOptions.split("/", 2);
@@ -19,7 +19,7 @@ class ClientOptionsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"db.example/", "127.0.0.1,db.example:2379/", "127.0.0.1.example/", "[2001:db8::1]:2379/"})
-    void aPasswordDoesNotGoOutAsPlainTextUnasked(String url) {
+    void rejectsPlaintextPasswordToRemoteHostByDefault(String url) {
         SessionException refusal =
                 catchThrowableOfType(SessionException.class, () -> new RemoteProvider().find(url(url)));
         assertThat(refusal).hasMessageContaining("as plain text; give cacert").hasMessageNotContaining("hunter2");
@@ -27,13 +27,13 @@ class ClientOptionsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"localhost/", "127.0.0.1:2379,[::1]/", "db.example/&tls=false", "db.example/&tls=true"})
-    void itGoesWhereNobodyElseReadsItOrThatIsWanted(String url) throws SessionException {
+    void acceptsPasswordOnLoopbackOrWithExplicitTlsSetting(String url) throws SessionException {
         assertThat(new RemoteProvider().find(url(url))).isNotNull();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"localhost/&secret=x", "localhost/&secret="})
-    void itsRestIsNotTakenForAnOptionAndShown(String url) {
+    void doesNotEchoPasswordTailAsUnknownOption(String url) {
         SessionException refusal =
                 catchThrowableOfType(SessionException.class, () -> new RemoteProvider().find(url(url)));
         assertThat(refusal).hasMessageContaining("%26").hasMessageNotContaining("secret");

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The bytes are what protobuf makes of etcd's messages, written down by hand. */
+/** Tests the login messages against hard-coded protobuf encodings of etcd's messages. */
 class LoginTest {
     private static String sent(String name, String password) throws IOException {
         return HexFormat.of()
@@ -27,7 +27,7 @@ class LoginTest {
     }
 
     @Test
-    void nameAndPasswordAreFieldsOneAndTwo() throws IOException {
+    void encodesNameAndPasswordAsFieldsOneAndTwo() throws IOException {
         assertThat(sent("root", "pä")).isEqualTo("0a04" + "726f6f74" + "1203" + "70c3a4");
         assertThat(sent("", "x".repeat(300))).isEqualTo("0a00" + "12ac02" + "78".repeat(300));
     }
@@ -36,17 +36,17 @@ class LoginTest {
     @CsvSource({
         "'', ''",
         "1203612e62, a.b",
-        "0a0608011002180312036162" + "63, abc", // behind a header
+        "0a0608011002180312036162" + "63, abc", // after a header
         "1203612e6218ffffffffffffffffff01" + "210102030405060708" + "2d01020304"
-                + "3a0141, a.b" // newer fields of each kind
+                + "3a0141, a.b" // unknown fields of each wire type
     })
-    void theTokenIsFoundAmongOtherFields(String answer, String token) {
+    void findsTokenAmongOtherFields(String answer, String token) {
         assertThat(token(answer)).isEqualTo(token);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"12", "1205" + "61", "12ffffffff0f" + "61", "13", "2101"})
-    void whatIsNoAnswerIsToldSo(String answer) {
+    void rejectsMalformedResponse(String answer) {
         assertThatThrownBy(() -> token(answer))
                 .isInstanceOf(StatusRuntimeException.class)
                 .hasMessageContaining("an answer that cannot be read");

@@ -24,7 +24,7 @@ class ApplyQueueTest {
     private final AtomicReference<Throwable> fatal = new AtomicReference<>();
 
     @Test
-    void doesEverythingInOrderAndKeepsOnlyThoseWaitingWhoNeedIt() throws Exception {
+    void runsTasksInOrderAndAwaitsOnlyUpToRequestedIndex() throws Exception {
         List<Integer> done = Collections.synchronizedList(new ArrayList<>());
         CountDownLatch slow = new CountDownLatch(1);
         passed.set(4);
@@ -34,7 +34,7 @@ class ApplyQueueTest {
             thread.add(7, 1, () -> done.add(1));
             thread.add(9, 1, () -> done.add(2));
             passed.set(10);
-            thread.await(6, NANOS_MAX); // nothing of it is under way
+            thread.await(6, NANOS_MAX); // no task at or below this index
 
             assertThat(done).isEmpty();
             slow.countDown();
@@ -44,7 +44,7 @@ class ApplyQueueTest {
     }
 
     @Test
-    void theLogWaitsWhereTooMuchDoes() throws Exception {
+    void addBlocksWhileQueueIsFull() throws Exception {
         CountDownLatch slow = new CountDownLatch(1);
         try (ApplyQueue thread = new ApplyQueue(MemberOfGroup.THREADS, passed, fatal::set)) {
             thread.add(1, 60 << 20, () -> awaitQuietly(slow));
@@ -60,9 +60,9 @@ class ApplyQueueTest {
         }
     }
 
-    /** It would for as long as statements take; they come again. */
+    /** Shutdown would otherwise wait for slow statements. The dropped entries are replayed after a restart. */
     @Test
-    void theLogOfAClosingMemberDoesNotWait() throws Exception {
+    void shutdownUnblocksAddAndDropsQueuedTasks() throws Exception {
         CountDownLatch slow = new CountDownLatch(1);
         List<Integer> done = new ArrayList<>();
         try (ApplyQueue thread = new ApplyQueue(MemberOfGroup.THREADS, passed, fatal::set)) {
@@ -82,7 +82,7 @@ class ApplyQueueTest {
     }
 
     @Test
-    void nothingIsDoneBehindAFailure() throws Exception {
+    void runsNoTaskAfterFailure() throws Exception {
         IllegalStateException failure = new IllegalStateException("broken");
         List<Integer> done = new ArrayList<>();
         try (ApplyQueue thread = new ApplyQueue(MemberOfGroup.THREADS, passed, fatal::set)) {

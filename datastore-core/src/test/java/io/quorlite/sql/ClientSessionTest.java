@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the JDBC driver counts on holds for a replicated database. */
+/** Runs the JDBC driver's session contract against a replicated database. */
 @Timeout(60)
 @RealTime
 @SafetyVerdict
@@ -50,7 +50,7 @@ class ClientSessionTest extends SessionContract {
     private static final String ENDLESS =
             "WITH RECURSIVE n(i) AS (VALUES (1) UNION ALL SELECT i + 1 FROM n) SELECT count(*) FROM n";
 
-    /** 100 MB, of which SQLite keeps nothing. */
+    /** A query with a 100 MB result, which SQLite generates without storing it. */
     private static final String LARGE =
             "WITH RECURSIVE n(i) AS (VALUES (1) UNION ALL SELECT i + 1 FROM n WHERE i < 100)"
                     + " SELECT i, zeroblob(1000000) FROM n";
@@ -116,7 +116,7 @@ class ClientSessionTest extends SessionContract {
     }
 
     @Test
-    void whatTheDatabaseHasEndedCanBeRolledBack() throws SessionException {
+    void rollbackSucceedsAfterDatabaseIsClosed() throws SessionException {
         try (Session session = open()) {
             one(session, "BEGIN");
             one(session, "INSERT INTO t VALUES (1, 1)");
@@ -130,7 +130,7 @@ class ClientSessionTest extends SessionContract {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "BEGIN", "BEGIN IMMEDIATE"})
-    void whatIsTheClustersIsNotSeen(String begin) throws SessionException {
+    void hidesInternalTablesAndFilePath(String begin) throws SessionException {
         try (Session session = open()) {
             session.execute(Request.of(begin));
             for (String table : new String[] {
@@ -159,7 +159,7 @@ class ClientSessionTest extends SessionContract {
     }
 
     @Test
-    void whatIsTheClustersIsNotUsed() throws SessionException {
+    void rejectsReservedNames() throws SessionException {
         try (Session session = open()) {
             for (String sql : new String[] {
                 "SELECT * FROM _quorlite",
@@ -181,7 +181,7 @@ class ClientSessionTest extends SessionContract {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aLargeAnswerIsReadAsItIsWanted(boolean inTransaction) throws SessionException {
+    void streamsLargeResultPageByPage(boolean inTransaction) throws SessionException {
         try (Session session = open()) {
             if (inTransaction) {
                 session.begin(new Transaction(false, true, ReadLevel.LINEARIZABLE));
@@ -206,9 +206,9 @@ class ClientSessionTest extends SessionContract {
         }
     }
 
-    /** To SQLite a result that is not read to its end still runs, and an interrupt is for all that do. */
+    /** SQLite treats an open cursor as a running statement, and its interrupt aborts all running statements. */
     @Test
-    void whoEndsAQueryLeavesOtherResultsOfItsTransaction() throws SessionException {
+    void queryTimeoutKeepsOtherCursorsOfTransactionOpen() throws SessionException {
         try (Session session = open()) {
             session.begin(new Transaction(false, true, ReadLevel.LINEARIZABLE));
             Page half = rows(session, LARGE).first();
@@ -220,7 +220,7 @@ class ClientSessionTest extends SessionContract {
     }
 
     @Test
-    void whoeverWaitsForTheWriterCanBeEnded() throws SessionException {
+    void timeoutCancelsWaitForWriteLock() throws SessionException {
         try (Session writing = open();
                 Session session = open()) {
             one(writing, "BEGIN IMMEDIATE");
@@ -237,9 +237,9 @@ class ClientSessionTest extends SessionContract {
         }
     }
 
-    /** What undoes the first half waits for the writer, too, and is cancelled there like the rest. */
+    /** Rolling back the first half of the batch also waits for the write lock, and is cancelled too. */
     @Test
-    void aBatchThatIsCancelledLeavesNoHalfOfIt() throws Exception {
+    void cancelledBatchLeavesNoPartialChanges() throws Exception {
         try (Session writing = open();
                 Session session = open()) {
             CompletableFuture<?>[] cancelling = new CompletableFuture<?>[1];
@@ -247,7 +247,7 @@ class ClientSessionTest extends SessionContract {
             List<@Nullable Object[]> rows = new AbstractList<>() {
                 @Override
                 public Object[] get(int row) {
-                    if (row == 1) { // which has another session take the writer, and keep it
+                    if (row == 1) { // make another session take and hold the write lock
                         assertThatCode(() -> one(writing, "BEGIN IMMEDIATE")).doesNotThrowAnyException();
                         cancelling[0] = CompletableFuture.runAsync(() -> {
                             while (!over.get()) {
@@ -278,12 +278,12 @@ class ClientSessionTest extends SessionContract {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "BEGIN", "BEGIN IMMEDIATE"})
-    void closingEndsWhatAnotherThreadRuns(String begin) throws Exception {
+    void closeCancelsCallRunningOnAnotherThread(String begin) throws Exception {
         Session session = open();
         session.execute(Request.of(begin));
         CompletableFuture<@Nullable SessionException> running = CompletableFuture.supplyAsync(
                 () -> catchThrowableOfType(SessionException.class, () -> one(session, ENDLESS)));
-        TimeUnit.MILLISECONDS.sleep(20); // it may have begun or not
+        TimeUnit.MILLISECONDS.sleep(20); // the call may or may not have started
         session.close();
         assertThat(Objects.requireNonNull(running.get(10, TimeUnit.SECONDS)).sqlState())
                 .isIn(Condition.CANCELLED.sqlState(), Condition.CLOSED.sqlState());
@@ -294,7 +294,7 @@ class ClientSessionTest extends SessionContract {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void columnsAreThoseOfTheStateThatIsRead(boolean inTransaction) throws SessionException {
+    void columnMetadataMatchesSchemaOfReadSnapshot(boolean inTransaction) throws SessionException {
         try (Session session = open();
                 Session other = open()) {
             for (String columns : new String[] {"a, b", "a INTEGER NOT NULL, b TEXT", "a INTEGER, b TEXT, c REAL"}) {
@@ -324,7 +324,7 @@ class ClientSessionTest extends SessionContract {
 
     @ParameterizedTest
     @ValueSource(strings = {"SELECT 1", "INSERT INTO t VALUES (1, 1)"})
-    void aForgottenTransactionEnds(String sql) throws SessionException {
+    void idleTimeoutAbortsTransactionAndClosesCursors(String sql) throws SessionException {
         try (Session session = open()) {
             ClientSession left = (ClientSession) session;
             session.begin(Transaction.DEFERRED);
@@ -333,7 +333,7 @@ class ClientSessionTest extends SessionContract {
             assertThat(column(session, "SELECT 1")).containsExactly(1L);
 
             left.endIfForgotten(0);
-            assertThat(session.inTransaction()).isTrue(); // or its client would begin another unasked
+            assertThat(session.inTransaction()).isTrue(); // otherwise the driver would silently begin a new one
             assertThat(session.answers(0)).isTrue();
             fails(Condition.CONFLICT, session::commit);
             assertThat(session.inTransaction()).isFalse();

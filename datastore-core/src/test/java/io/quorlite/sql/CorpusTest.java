@@ -12,7 +12,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three members on a log in memory. */
+/** Runs the SQL corpus on three members with an in-memory log. */
 @Timeout(60)
 @RealTime
 @SafetyVerdict

@@ -16,7 +16,7 @@ class DroppedDatabasesTest {
     private final DroppedDatabases dropped = new DroppedDatabases(threads::add);
 
     @Test
-    void whoWaitsRemovesWhatNobodyHasBegunWith() {
+    void awaitRunsRemovalThatHasNotStarted() {
         dropped.add(1, () -> removed.add("one"));
         dropped.add(2, () -> removed.add("two"));
         assertThat(dropped.contains(1)).isTrue();
@@ -26,7 +26,7 @@ class DroppedDatabasesTest {
         assertThat(dropped.contains(1)).isFalse();
 
         dropped.awaitAll();
-        threads.forEach(Runnable::run); // too late
+        threads.forEach(Runnable::run); // must not run the removals again
         assertThat(removed).containsExactly("one", "two");
     }
 }

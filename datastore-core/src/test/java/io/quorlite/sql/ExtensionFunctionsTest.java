@@ -17,7 +17,10 @@ import org.junit.jupiter.api.Test;
 import org.sqlite.SQLiteConnection;
 import org.sqlite.SQLiteLimits;
 
-/** The replaced extension functions give the results of the native ones, which members of version 0.2 use. */
+/**
+ * Tests that the replaced extension functions give the same results as the native ones, which members of version 0.2
+ * use.
+ */
 @SafetyVerdict
 class ExtensionFunctionsTest {
     private static final List<String> VALUES = List.of(

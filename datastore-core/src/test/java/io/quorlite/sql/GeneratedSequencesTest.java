@@ -21,7 +21,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tables and statements drawn from a seed do on three members what they do in a plain SQLite. */
+/** Tests that randomly generated schemas and statements behave the same on three members as in plain SQLite. */
 @RealTime
 @SafetyVerdict
 @SingleJdk
@@ -30,15 +30,18 @@ class GeneratedSequencesTest {
     private static final int SEQUENCES = 5_000;
     private static final int STATEMENTS = 25;
 
-    /** Members side by side, each group with sequences of its own: a statement waits for threads of three more than it works. */
+    /**
+     * The number of clusters that run sequences in parallel. A statement spends more time waiting for thread switches
+     * than executing.
+     */
     private static final int GROUPS = 3;
 
     @TempDir
     Path directory;
 
     @Test
-    void haveTheSameAnswersAsInSqlite() throws Exception {
-        // Each sequence takes about 10 ms, so the gate runs only the share of a share.
+    void generatedSequencesMatchPlainSqlite() throws Exception {
+        // Each sequence takes about 10 ms, so the effort factor is applied twice to keep the default run short.
         int sequences = Effort.of(Effort.of(SEQUENCES));
         ExecutorService threads = Executors.newFixedThreadPool(GROUPS);
         try {
@@ -59,7 +62,7 @@ class GeneratedSequencesTest {
         }
     }
 
-    /** Takes sequences that no other group has taken, until there are no more. */
+    /** Runs unclaimed sequences on one cluster until none is left. */
     private static void run(Path directory, AtomicInteger next, int sequences) throws Exception {
         try (GroupInMemory group = new GroupInMemory(directory)) {
             List<SessionSource> members = group.sources();
@@ -68,7 +71,7 @@ class GeneratedSequencesTest {
                 try (BesideSqlite both = new BesideSqlite(members.get(0).open(), directory.resolve("plain.db"))) {
                     sequence(seed, both, members);
                 } catch (AssertionError e) {
-                    next.set(sequences); // the others need not go on
+                    next.set(sequences); // stop the other clusters
                     throw new AssertionError("seed " + seed, e);
                 }
             }

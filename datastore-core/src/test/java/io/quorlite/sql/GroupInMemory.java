@@ -13,12 +13,14 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.stream.LongStream;
 
-/** Three members with one database, on a log in memory. */
+/** A three-member cluster with one database and an in-memory log. */
 final class GroupInMemory implements AutoCloseable {
     private final List<MemberOfGroup> members = new ArrayList<>();
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
 
-    /** Returns when the first member takes writes: it leads, as the first to start does. */
+    /**
+     * Starts the members, and waits until the first one accepts writes. The first member to start becomes the leader.
+     */
     GroupInMemory(Path directory) throws Exception {
         MemoryGroup group = new MemoryGroup(LongStream.rangeClosed(1, 3)
                 .mapToObj(id -> new Member(id, "m" + id, new PeerAddress("127.0.0.1", 0), false))
@@ -31,7 +33,7 @@ final class GroupInMemory implements AutoCloseable {
         }
     }
 
-    /** The first is the leader's. */
+    /** Returns a session source for each member, with the leader's first. */
     List<SessionSource> sources() {
         return members.stream().map(this::source).toList();
     }

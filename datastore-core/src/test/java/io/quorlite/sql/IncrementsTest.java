@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Clients read a number, think, and write one more, while leaders come and go. */
+/** Tests concurrent read-modify-write increments while the leader keeps changing. */
 @Timeout(120)
 @RealTime
 @SafetyVerdict
@@ -39,7 +39,7 @@ class IncrementsTest {
     private final List<MemberOfGroup> members = new ArrayList<>();
 
     @Test
-    void noIncrementIsLostOrDoneTwice() throws Exception {
+    void noIncrementIsLostOrAppliedTwice() throws Exception {
         MemoryGroup group = new MemoryGroup(LongStream.rangeClosed(1, 3)
                 .mapToObj(id -> new Member(id, "m" + id, new PeerAddress("127.0.0.1", 0), false))
                 .toList());
@@ -105,7 +105,7 @@ class IncrementsTest {
         repeated(session -> SqlSessionTest.run(session, sql));
     }
 
-    /** On one member after the other: one of them leads. */
+    /** Retries an attempt on each member in turn, until it succeeds on the leader. */
     private void repeated(Attempt attempt) throws SqlFailure {
         for (int i = 0; i < ATTEMPTS_MAX; i++) {
             try (SqlSession session = members.get(i % members.size()).session()) {
@@ -115,7 +115,7 @@ class IncrementsTest {
                 if (e.kind() != SqlFailure.Kind.CONFLICT) {
                     throw e;
                 }
-                LockSupport.parkNanos(100_000); // the next one has to hear that it leads
+                LockSupport.parkNanos(100_000); // give the new leader time to take over
             }
         }
         throw new AssertionError("nobody led");

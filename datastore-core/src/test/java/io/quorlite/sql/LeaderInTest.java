@@ -29,7 +29,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A leader whose log is the test's: it says when a round is committed, or lost, or that another's came first. */
+/**
+ * A base class for tests of a leader with a fake log. The test decides whether a commit group is committed, lost, or
+ * overtaken by another leader's.
+ */
 @Timeout(60)
 @RealTime
 @SafetyVerdict
@@ -45,10 +48,10 @@ abstract class LeaderInTest {
     final ExecutorService clients = Executors.newCachedThreadPool();
     SqlReplica replica;
 
-    @SuppressWarnings("NullAway.Init") // by lead()
+    @SuppressWarnings("NullAway.Init") // set by lead()
     WriterTurns turns;
 
-    @SuppressWarnings("NullAway.Init") // the same
+    @SuppressWarnings("NullAway.Init") // set by lead()
     LeaderTransactions transactions;
 
     long index;
@@ -72,7 +75,7 @@ abstract class LeaderInTest {
         turns.open(1);
     }
 
-    /** Lets finished transactions stop waiting for the next transaction in their commit group, as they do in production. */
+    /** Restores the production limit on how long finished transactions wait for others in their commit group. */
     void limitGroupWait() {
         turns.setGroupWait(WriterTurns.GROUP_WAIT_NANOS);
     }
@@ -84,7 +87,7 @@ abstract class LeaderInTest {
         assertThat(failures).isEmpty();
     }
 
-    /** Cancels until it has ended. Nothing of it comes into the log. */
+    /** Runs a call and cancels it repeatedly until it fails. Asserts that nothing is proposed. */
     void cancelled(Callable<String> call, Turn turn) throws Exception {
         cancelled(clients.submit(call), turn);
     }
@@ -112,7 +115,7 @@ abstract class LeaderInTest {
         }
     }
 
-    /** Another member does what was committed, and comes to the same. */
+    /** Asserts that a follower that applies the committed groups ends up with the same data. */
     void requireSameElsewhere() throws Exception {
         try (SqlReplica other =
                 SqlReplica.open(directory.resolve("follower.db"), 1, MemberOfGroup.THREADS, MemberOfGroup::fail)) {
@@ -132,7 +135,7 @@ abstract class LeaderInTest {
         return transactions.turn(new Transcript(++seed, new Memory(0, 0)), false);
     }
 
-    /** Runs a statement in a transaction of its own. */
+    /** Runs a statement in auto-commit mode. */
     List<SqlResult> single(String sql) throws SqlFailure {
         Turn turn;
         synchronized (this) {
@@ -141,7 +144,7 @@ abstract class LeaderInTest {
         return transactions.executeAndCommit(turn, sql, List.of(List.of()));
     }
 
-    /** Returns the first value, if there is one. */
+    /** Runs a statement and returns its first value, or an empty string if it has no rows. */
     String run(Turn turn, String sql, Object... parameters) throws SqlFailure {
         SqlRows rows = transactions
                 .execute(
@@ -163,7 +166,7 @@ abstract class LeaderInTest {
         void run() throws SqlFailure;
     }
 
-    /** Runs something that waits for the log, and commits the round that comes of it. */
+    /** Runs a call that waits for replication, and commits the group that it proposes. */
     void commitNext(Call call) throws Exception {
         Future<?> done = clients.submit(() -> {
             call.run();
@@ -178,7 +181,7 @@ abstract class LeaderInTest {
         assertThat(turns.meet(proposed.round(), ++index, 1)).isEqualTo(SqlReplica.Met.OWN);
     }
 
-    /** The round of another leader, on the same state. */
+    /** Returns a commit group from another leader, built on the state after the first committed group. */
     SqlRound others(String sql) throws Exception {
         try (SqlReplica other =
                 SqlReplica.open(directory.resolve("other.db"), 1, MemberOfGroup.THREADS, MemberOfGroup::fail)) {

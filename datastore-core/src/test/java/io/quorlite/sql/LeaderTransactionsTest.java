@@ -19,16 +19,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is in a transaction, and what is not, whatever comes in between. */
+/** Tests that transactions stay atomic under cancellation, leader changes, full disks and constraint failures. */
 @RealTime
 @SafetyVerdict
 class LeaderTransactionsTest extends LeaderInTest {
     private static final String ENDLESS_INSERT =
             "INSERT INTO t(b) WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n) SELECT i FROM n";
 
-    /** What was repeated by then would be kept without the rest. */
+    /** The statements replayed before the cancellation must not be committed without the rest. */
     @Test
-    void whoIsCancelledWhileRepeatedKeepsAllOrNothing() throws Exception {
+    void transactionCancelledDuringReplayStaysAtomic() throws Exception {
         write("CREATE TABLE n AS SELECT 1 AS n");
         Turn thinker = turn();
         run(thinker, "INSERT INTO t(b) VALUES ('first')");
@@ -42,13 +42,13 @@ class LeaderTransactionsTest extends LeaderInTest {
             transactions.commit(thinker);
             return null;
         });
-        cancelled(committed, thinker, Kind.CONFLICT); // else its client would think that it goes on, and commit again
+        cancelled(committed, thinker, Kind.CONFLICT); // CANCELLED would imply that the commit can be retried
         assertThat(rows("SELECT b FROM t")).isEmpty();
     }
 
-    /** SQLite rolls back everything with a write that is interrupted: nothing is there then that could be undone by itself. */
+    /** An interrupted write makes SQLite roll back everything, so no savepoint is left to roll back to. */
     @Test
-    void whoIsRepeatedWhileItsLeaderStepsDownMeetsAConflict() throws Exception {
+    void stepDownDuringReplayCausesConflict() throws Exception {
         write("CREATE TABLE n AS SELECT 1 AS n");
         Turn thinker = turn();
         run(thinker, "INSERT INTO t(b) VALUES ('first')");
@@ -69,7 +69,7 @@ class LeaderTransactionsTest extends LeaderInTest {
     }
 
     @Test
-    void whoFillsTheDiskWhileItsLeaderStepsDownMeetsAConflict() throws Exception {
+    void stepDownWhileDiskFillsCausesConflict() throws Exception {
         replica.writer().limitStatements(TimeUnit.SECONDS.toNanos(30));
         List<Future<?>> closing = new ArrayList<>();
         AtomicInteger looks = new AtomicInteger();
@@ -79,7 +79,7 @@ class LeaderTransactionsTest extends LeaderInTest {
                 () -> 0,
                 () -> {
                     if (looks.incrementAndGet() == 1) {
-                        return null; // before it begins
+                        return null; // the check before the statement starts
                     }
                     closing.add(clients.submit(turns::close));
                     while (!replica.writer().isUnwanted()) {
@@ -93,9 +93,9 @@ class LeaderTransactionsTest extends LeaderInTest {
         assertThat(rows("SELECT b FROM t")).isEmpty();
     }
 
-    /** Behind a rollback of SQLite's each statement would be kept by itself, on this member alone. */
+    /** After SQLite has rolled back on its own, each further statement would be autocommitted on this member only. */
     @Test
-    void whatFailsWhenNobodyWantsItIsNotFollowedByMore() throws Exception {
+    void replayStopsAtFailureWhileGroupIsBeingDiscarded() throws Exception {
         Transcript transcript = new Transcript(7, new Memory(0, 0));
         OwnTransaction before = replica.begin(0).begin(7, transcript.memory());
         transcript.ask(before, "INSERT INTO t(b) VALUES (zeroblob(100000))", List.of(), 0);
@@ -103,7 +103,7 @@ class LeaderTransactionsTest extends LeaderInTest {
         replica.undo();
         OwnTransaction again = replica.begin(0).begin(7, transcript.memory());
         try (Statement limit = replica.database().writer().createStatement()) {
-            limit.execute("PRAGMA max_page_count = 1"); // as if the disk were full
+            limit.execute("PRAGMA max_page_count = 1"); // simulates a full disk
         }
         replica.writer().setUnwanted(true);
         assertThatThrownBy(() -> transcript.repeat(again)).satisfies(kind(Kind.CANCELLED));
@@ -112,9 +112,9 @@ class LeaderTransactionsTest extends LeaderInTest {
         assertThat(rows("SELECT b FROM t")).isEmpty();
     }
 
-    /** Behind a constraint that undoes everything nothing goes on, or this member alone would have it. */
+    /** A statement after an {@code OR ROLLBACK} failure must not run, or it would take effect on this member only. */
     @Test
-    void whatEndsARepeatedTransactionLeavesNothingOfIt() throws Exception {
+    void constraintRollbackDuringReplayLeavesNoChanges() throws Exception {
         Turn thinker = turn();
         run(thinker, "INSERT OR ROLLBACK INTO t(b) VALUES ('x')");
         run(thinker, "INSERT INTO t(b) VALUES ('stray')");
@@ -134,7 +134,7 @@ class LeaderTransactionsTest extends LeaderInTest {
     }
 
     @Test
-    void aCancelledStatementLeavesItsTransaction() throws Exception {
+    void cancelledStatementKeepsTransactionOpen() throws Exception {
         Turn turn = turn();
         run(turn, "INSERT INTO t(b) VALUES ('kept')");
         cancelled(
@@ -145,7 +145,7 @@ class LeaderTransactionsTest extends LeaderInTest {
     }
 
     @Test
-    void onAFullDiskWhatMakesRoomIsTaken() throws Exception {
+    void fullDiskRejectsGrowthButAcceptsDeletes() throws Exception {
         write("INSERT INTO t(b) VALUES (1), (2)");
         refusal = new WriteRefusal("the disk is full", false);
         assertThatThrownBy(() -> single("INSERT INTO t(b) VALUES (3)")).hasMessage("the disk is full");
@@ -157,7 +157,7 @@ class LeaderTransactionsTest extends LeaderInTest {
     }
 
     @Test
-    void aStatementThatFillsTheDiskIsEndedBeforeThat() throws Exception {
+    void abortsRunningStatementWhenDiskBecomesFull() throws Exception {
         AtomicInteger looks = new AtomicInteger();
         replica.writer().limitStatements(TimeUnit.SECONDS.toNanos(30));
         transactions = new LeaderTransactions(
@@ -180,9 +180,12 @@ class LeaderTransactionsTest extends LeaderInTest {
         assertThat(rows("SELECT b FROM t")).containsExactly("kept");
     }
 
-    /** What waits for the commit is found by all members at once, so it must not take others along. */
+    /**
+     * A deferred constraint fails the commit of the whole group on all members, so the group must contain no other
+     * transaction.
+     */
     @Test
-    void deferredConstraintsGoAlone() throws Exception {
+    void deferredConstraintViolationFailsOnlyItsTransaction() throws Exception {
         write("CREATE TABLE c(t REFERENCES t)");
         Turn turn = turn();
         run(turn, "INSERT INTO t(b) VALUES ('mine')");
@@ -195,9 +198,12 @@ class LeaderTransactionsTest extends LeaderInTest {
         write("INSERT INTO t(b) VALUES ('next')");
     }
 
-    /** SQLite defers them already when it prepares that pragma, for all who share its transaction. */
+    /**
+     * SQLite applies {@code defer_foreign_keys} when it prepares the pragma, for all clients that share the SQLite
+     * transaction.
+     */
     @Test
-    void whoDefersConstraintsDoesSoForNobodyElse() throws Exception {
+    void deferForeignKeysDoesNotAffectOtherTransactions() throws Exception {
         write("CREATE TABLE c(t REFERENCES t)");
         write("INSERT INTO t VALUES (1, 1)");
         write("INSERT INTO c VALUES (1)");
@@ -229,7 +235,7 @@ class LeaderTransactionsTest extends LeaderInTest {
     }
 
     @Test
-    void whatIsAskedAboutThatPragmaHasNoEffect() throws Exception {
+    void describingDeferForeignKeysHasNoEffect() throws Exception {
         write("CREATE TABLE c(t REFERENCES t)");
         Turn turn = turn();
         run(turn, "INSERT INTO t VALUES (1, 1)");
@@ -240,9 +246,11 @@ class LeaderTransactionsTest extends LeaderInTest {
         requireSameElsewhere();
     }
 
-    /** What is kept runs again then, and has to fail where it failed. */
+    /**
+     * The rejection replays the recorded statements, and the first one must fail again although the pragma ran later.
+     */
     @Test
-    void aRefusalBehindThatPragmaLeavesTheRestAsItWas() throws Exception {
+    void rejectionAfterDeferForeignKeysPreservesEarlierResults() throws Exception {
         write("CREATE TABLE c(t REFERENCES t)");
         Turn turn = turn();
         assertThatThrownBy(() -> run(turn, "INSERT INTO c VALUES (9)")).hasMessage("FOREIGN KEY constraint failed");
@@ -257,7 +265,7 @@ class LeaderTransactionsTest extends LeaderInTest {
     }
 
     @Test
-    void whatEndedTheTransactionLeavesNothingOfIt() throws Exception {
+    void insertOrRollbackDiscardsWholeTransaction() throws Exception {
         write("INSERT INTO t(b) VALUES (1)");
         Turn turn = turn();
         run(turn, "INSERT INTO t(b) VALUES (2)");
@@ -268,9 +276,11 @@ class LeaderTransactionsTest extends LeaderInTest {
         assertThat(rows("SELECT b FROM t")).containsExactly("1");
     }
 
-    /** Nobody knows what was done to the writer then; and nobody waits for one who does not come again. */
+    /**
+     * After such an error the write connection's state is unknown, and its lock must not stay held by the failed call.
+     */
     @Test
-    void anErrorOfTheMachineEndsAllWriting() throws Exception {
+    void outOfMemoryErrorStopsAllWrites() throws Exception {
         transactions = new LeaderTransactions(
                 replica,
                 turns,
@@ -283,13 +293,13 @@ class LeaderTransactionsTest extends LeaderInTest {
         assertThat(failures).hasOnlyElementsOfType(OutOfMemoryError.class).hasSize(1);
         failures.clear();
         assertThatThrownBy(() -> single("INSERT INTO t(b) VALUES (2)")).satisfies(kind(Kind.UNAVAILABLE));
-        turns.close(); // takes the writer
+        turns.close(); // must be able to take the write connection
         assertThat(log).isEmpty();
     }
 
-    /** Most members would be asked for a state that nobody looks at. */
+    /** A read barrier would cost a quorum round trip for a snapshot that is never read. */
     @Test
-    void whoBeginsWithAWriteReadsNothingBefore() throws Exception {
+    void transactionStartingWithWriteSkipsReadBarrier() throws Exception {
         try (SqlReaders readers = new SqlReaders(replica.database(), () -> Long.MAX_VALUE);
                 SqlSession session = session(readers, () -> {
                     throw new AssertionError("asked for a state to read");
@@ -305,10 +315,10 @@ class LeaderTransactionsTest extends LeaderInTest {
         return new SqlSession(readers, transactions, barrier, () -> 0, () -> 7);
     }
 
-    /** Who writes something hears it from the log that another member leads. */
+    /** A transaction with changes learns of a new leader from the log. One without changes needs a read barrier. */
     @ParameterizedTest
     @ValueSource(strings = {"BEGIN IMMEDIATE; SELECT count(*) FROM sqlite_schema; COMMIT", "INSERT INTO u VALUES (1)"})
-    void whatAnotherLeaderHasChangedIsNotToldAsTheNewest(String texts) throws Exception {
+    void deposedLeaderReportsConflictInsteadOfStaleResult(String texts) throws Exception {
         ReadBarrier barrier = () -> {
             try {
                 turns.meet(others("CREATE TABLE u(x)"), ++index, 2);
@@ -330,7 +340,7 @@ class LeaderTransactionsTest extends LeaderInTest {
     }
 
     @Test
-    void whoStillLeadsTellsWhatItHas() throws Exception {
+    void usesReadBarrierOnlyForTransactionsWithoutLogEntry() throws Exception {
         AtomicInteger asked = new AtomicInteger();
         try (SqlReaders readers = new SqlReaders(replica.database(), () -> Long.MAX_VALUE);
                 SqlSession session = session(readers, asked::incrementAndGet)) {
@@ -346,9 +356,9 @@ class LeaderTransactionsTest extends LeaderInTest {
         }
     }
 
-    /** Behind others' rows it would be told another one, and that is a conflict. */
+    /** A replay after other inserts would produce a different rowid, and so a conflict. */
     @Test
-    void whoWasToldOfItsRowMayThinkLonger() throws Exception {
+    void returningRowidRaisesIdleLimit() throws Exception {
         Turn turn = turn();
         run(turn, "INSERT INTO t(b) VALUES (3)");
         assertThat(turn.thinkingNanosMax).isGreaterThanOrEqualTo(Turn.THINKING_LONGER_NANOS);

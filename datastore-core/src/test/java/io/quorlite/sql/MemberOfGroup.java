@@ -30,9 +30,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/** A member whose clients, log and apply thread run at the same time. */
+/** A test member with one database, whose clients, log and apply thread run concurrently. */
 final class MemberOfGroup implements Replica, AutoCloseable {
-    /** A round that the log of a term may have. */
+    /** A proposed commit group that may be in the log of {@code term}. */
     private record Sent(SqlRound round, long term, Runnable lost) {}
 
     static final Executor THREADS = Executors.newCachedThreadPool(task -> {
@@ -71,7 +71,7 @@ final class MemberOfGroup implements Replica, AutoCloseable {
         return database.session(this::awaitApplied);
     }
 
-    /** As the JDBC driver has it. */
+    /** Opens a session as the JDBC driver does. */
     Session client(ScheduledExecutorService timer) throws SessionException {
         return database.open(this::awaitApplied, () -> false, timer);
     }
@@ -89,7 +89,7 @@ final class MemberOfGroup implements Replica, AutoCloseable {
         database.awaitApplied(index);
     }
 
-    /** Returns once that session's member takes writes. */
+    /** Waits until the session's member accepts writes. */
     static void awaitLeading(SqlSession session) throws SqlFailure {
         while (true) {
             try {
@@ -153,7 +153,7 @@ final class MemberOfGroup implements Replica, AutoCloseable {
         }
     }
 
-    /** For databases whose errors have nobody else to hear of them. */
+    /** An error handler that fails the test, for databases without a member. */
     static void fail(Throwable cause) {
         throw new AssertionError(cause);
     }

@@ -23,9 +23,9 @@ class OpenSessionsTest {
     @TempDir
     Path directory;
 
-    /** The timer has the deadlines of the whole member, and a rollback may take long. */
+    /** The timer thread serves all timeouts of the member, and a rollback may take long. */
     @Test
-    void whatIsForgottenEndsOnAnotherThreadThanTheTimers() throws Exception {
+    void idleTransactionIsRolledBackOffTheTimerThread() throws Exception {
         MemoryGroup group = new MemoryGroup(List.of(new Member(1, "m1", new PeerAddress("127.0.0.1", 0), false)));
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
         Queue<Runnable> tasks = new ArrayDeque<>();

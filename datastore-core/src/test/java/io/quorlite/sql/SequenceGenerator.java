@@ -7,7 +7,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Draws tables, and statements about them whose answers depend on nothing but those before; many fail. */
+/**
+ * Generates random tables, and statements whose results depend only on the earlier statements. Many of the statements
+ * fail.
+ */
 final class SequenceGenerator {
     /** One statement with its parameters. */
     record Drawn(String sql, @Nullable Object... values) {}
@@ -68,13 +71,13 @@ final class SequenceGenerator {
             case 3 -> "12";
             case 4 -> random.between(0, 9) / 4.0;
             case 5 -> new byte[] {1, (byte) random.between(0, 3)};
-            case 6 -> (1L << 53) + random.between(0, 3); // no real has it exactly
+            case 6 -> (1L << 53) + random.between(0, 3); // odd values here are not representable as a double
             case 7 -> "t" + random.between(0, 5);
             default -> random.between(0, 6);
         };
     }
 
-    /** A statement with a value for each of its question marks. */
+    /** Returns the statement with a random value for each parameter. */
     private Drawn drawn(String sql) {
         return new Drawn(
                 sql, sql.chars().filter(c -> c == '?').mapToObj(c -> value()).toArray());

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Sessions that may use 1 MiB of heap together, and a table of 600 kB. */
+/** Tests the session memory limit, with 1 MiB of heap for all sessions and a table of 600 kB. */
 @Timeout(60)
 class SessionMemoryTest {
     private static final String NO_MEMORY = "53200";
@@ -85,7 +85,7 @@ class SessionMemoryTest {
     }
 
     @Test
-    void undoesOnlyTheWriteWhoseResultDoesNotFit() throws Exception {
+    void rollsBackOnlyTheWriteWhoseResultExceedsLimit() throws Exception {
         run(first, "BEGIN");
         query(first, "SELECT b FROM t");
         run(second, "BEGIN");

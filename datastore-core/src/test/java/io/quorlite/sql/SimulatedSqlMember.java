@@ -39,7 +39,7 @@ final class SimulatedSqlMember implements Replica {
     private final Map<Met, Integer> met = new EnumMap<>(Met.class);
     private SqlReplica replica;
     private MemoryReplication log;
-    private boolean waiting; // for its round to come back from the log
+    private boolean waiting; // for its commit group to be applied from the log
     private Memory memory = new Memory(0, 0);
     private @Nullable Throwable fatal;
 
@@ -62,12 +62,12 @@ final class SimulatedSqlMember implements Replica {
         return replica;
     }
 
-    /** How many committed rounds did what here. */
+    /** Returns the number of commit groups applied on this member, by result. */
     Map<Met, Integer> met() {
         return met;
     }
 
-    /** What ended it; null for nothing. */
+    /** Returns the fatal error that stopped this member, or null if there was none. */
     @Nullable Throwable fatal() {
         return fatal;
     }
@@ -82,7 +82,7 @@ final class SimulatedSqlMember implements Replica {
         propose(entry);
     }
 
-    /** Runs some transactions, and has them go through the log where there is a leader. */
+    /** Runs a few random transactions, and usually proposes them as a commit group. */
     void makeRound(Function<SqlRound, byte[]> entry) throws SQLException {
         if (waiting) {
             return;
@@ -165,13 +165,13 @@ final class SimulatedSqlMember implements Replica {
         });
     }
 
-    /** Gives its round up, though it may be in the log. */
+    /** Rolls back this member's commit group, although it may already be in the log. */
     void loseRound() {
         waiting = false;
         replica.undo();
     }
 
-    /** Comes to the end of the log. */
+    /** Applies all pending log entries. */
     void follow() {
         while (!mailbox.isEmpty()) {
             mailbox.remove().run();

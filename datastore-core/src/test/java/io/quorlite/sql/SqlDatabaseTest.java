@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A leader's database, whose rounds the log commits at once. */
+/** Tests a leader's database with a fake log that commits every proposal immediately. */
 @Timeout(60)
 @RealTime
 @SafetyVerdict
@@ -93,7 +93,7 @@ class SqlDatabaseTest {
         apply(database, log.size());
     }
 
-    /** The log's index is the number of the round. */
+    /** Applies one log entry to a database. Its index equals the commit group's sequence number. */
     private void apply(SqlDatabase member, int index) {
         member.apply(log.get(index - 1), 100, index, 1);
         Objects.requireNonNull(logs.get(member)).set(index);
@@ -107,12 +107,12 @@ class SqlDatabaseTest {
     }
 
     @Test
-    void whatWasPersistedSurvivesTheLossOfPower() throws Exception {
+    void persistedChangesSurvivePowerLoss() throws Exception {
         Path file = directory.resolve("leader.db");
         for (int i = 0; i < 20; i++) {
             run("INSERT INTO t(b) VALUES (hex(randomblob(300)))");
         }
-        database.awaitApplied(21); // the last client hears of its end a moment before
+        database.awaitApplied(21); // the client is notified just before the applied index advances
         assertThat(database.persist()).isEqualTo(21);
         byte[] durable = Files.readAllBytes(file);
         for (int i = 0; i < 5; i++) {
@@ -128,7 +128,7 @@ class SqlDatabaseTest {
             try (SqlReplica after = SqlReplica.open(crashed, 1, MemberOfGroup.THREADS, fatal::set)) {
                 assertThat(after.position().appliedIndex()).isBetween(21L, 26L);
                 for (int i = 1; i <= log.size(); i++) {
-                    after.meet(log.get(i - 1), i, 1); // the log comes again, from before
+                    after.meet(log.get(i - 1), i, 1); // replay the log from its start
                 }
                 assertThat(Tables.rows(after.writer(), "SELECT count(*) FROM t"))
                         .containsExactly("25");
@@ -137,7 +137,7 @@ class SqlDatabaseTest {
     }
 
     @Test
-    void aCopyGoesOnWhereItWasTaken() throws Exception {
+    void snapshotResumesFromItsAppliedPosition() throws Exception {
         run("INSERT INTO t(b) VALUES (random())");
         database.copyTo(directory.resolve("follower.db"));
         run("UPDATE t SET b = b || random()");
@@ -156,9 +156,9 @@ class SqlDatabaseTest {
         }
     }
 
-    /** A member that needs a copy has clients all the same. */
+    /** A replica that needs a snapshot may still have open sessions. */
     @Test
-    void aCopyTakesThePlaceOfADatabaseThatIsUsed() throws Exception {
+    void snapshotReplacesDatabaseWithActiveSessions() throws Exception {
         run("INSERT INTO t(b) VALUES ('all')");
         Path copy = directory.resolve("copy.db");
         database.copyTo(copy);
@@ -188,7 +188,7 @@ class SqlDatabaseTest {
     }
 
     @Test
-    void aMemberThatDiffersServesNobody() throws Exception {
+    void divergedReplicaStopsServing() throws Exception {
         try (SqlReplica other = SqlReplica.open(directory.resolve("other.db"), 1, MemberOfGroup.THREADS, fatal::set)) {
             other.meet(log.get(0), 1, 1);
             other.writer().run("INSERT INTO t(b) VALUES ('from nowhere')", List.of(), Answers.UNREAD);
@@ -203,9 +203,9 @@ class SqlDatabaseTest {
         }
     }
 
-    /** Their rounds would come of damaged rows, and this member would never tell what became of them. */
+    /** The commit groups would be based on corrupt rows, and this member would never report their outcome. */
     @Test
-    void aDamagedDatabaseTakesNoWrites() throws Exception {
+    void corruptDatabaseRejectsWrites() throws Exception {
         int rounds = log.size();
         database.damaged(new CorruptDatabaseException("made by a test"));
         String refusal = "this member has to be given the database by another first";
@@ -216,9 +216,9 @@ class SqlDatabaseTest {
         assertThat(log).hasSize(rounds);
     }
 
-    /** What takes long comes again from the log. */
+    /** The interrupted entry is replayed from the log after reopening. */
     @Test
-    void whoeverClosesDoesNotWaitForTheLogsStatements() throws Exception {
+    void closeInterruptsApplyOfLongStatement() throws Exception {
         run(
                 "INSERT INTO t(b) WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 500000) SELECT i FROM n");
         CountDownLatch running = new CountDownLatch(1);
@@ -250,9 +250,11 @@ class SqlDatabaseTest {
         }
     }
 
-    /** Also where no file gets longer by it, as its WAL does. */
+    /**
+     * The free space is checked while the statement runs, because the WAL can grow even if the database file does not.
+     */
     @Test
-    void whatTakesTheLastRoomOfADiskEndsAndStaysInTheLog() throws Exception {
+    void fullDiskPausesApplyAndRetainsLogEntry() throws Exception {
         run(
                 "INSERT INTO t(b) WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 500000) SELECT i FROM n");
         AtomicInteger looks = new AtomicInteger();
@@ -339,9 +341,9 @@ class SqlDatabaseTest {
         }
     }
 
-    /** The next round tells, also where this member got nothing else in it. */
+    /** The next commit group's base hash reveals the divergence, even if its own results would match. */
     @Test
-    void aMemberWithAnotherPastServesNobody() throws Exception {
+    void replicaWithDifferentBaseHashStopsServing() throws Exception {
         try (SqlReplica other = SqlReplica.open(directory.resolve("past.db"), 1, MemberOfGroup.THREADS, fatal::set)) {
             other.meet(log.get(0), 1, 1);
             RoundPosition had = other.position();
@@ -360,7 +362,7 @@ class SqlDatabaseTest {
     }
 
     @Test
-    void aStatementThatRunsTooLongIsEnded() throws Exception {
+    void statementTimeoutCancelsStatementAndKeepsTransaction() throws Exception {
         try (SqlDatabase strict = open("strict.db", (round, term, lost) -> lost.run(), 1)) {
             strict.leadershipGained(1);
             SqlSession client = strict.session(() -> {});
@@ -375,9 +377,9 @@ class SqlDatabaseTest {
         }
     }
 
-    /** Not in memory, of which other members may have less. */
+    /** Sorting in memory could fail on members that have less of it. */
     @Test
-    void whatIsLargeIsSortedInFilesBesideTheDatabase() throws Exception {
+    void largeSortUsesTempFilesInDatabaseDirectory() throws Exception {
         Path files = Path.of("/proc/self/fd");
         assumeTrue(Files.isDirectory(files) && System.getenv("SQLITE_TMPDIR") == null);
         try (SqlReplica replica = SqlReplica.open(directory.resolve("large.db"), 1, MemberOfGroup.THREADS, fatal::set);
@@ -396,9 +398,9 @@ class SqlDatabaseTest {
         }
     }
 
-    /** Nobody else moves the WAL into the file. */
+    /** SQLite's automatic checkpoints are off, so only the checkpointer limits the WAL. */
     @Test
-    void theWalIsStartedOver() throws Exception {
+    void walSizeStaysBounded() throws Exception {
         for (int i = 0; i < 40; i++) {
             run("INSERT OR REPLACE INTO t VALUES (1, zeroblob(2000000))");
         }

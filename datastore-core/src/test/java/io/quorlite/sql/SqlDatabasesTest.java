@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A member with several databases; the test is the log's thread. */
+/** Tests a member with several databases. The test thread acts as the Raft apply thread. */
 @Timeout(60)
 @RealTime
 @SafetyVerdict
@@ -65,7 +65,7 @@ class SqlDatabasesTest {
     }
 
     @Test
-    void eachHasItsOwnRowsAndRounds() throws Exception {
+    void databasesAreCreatedAndDroppedIndependently() throws Exception {
         databases.leadershipGained(1);
         databases.settle(Set.of(1L, 2L));
         write(1, "CREATE TABLE t AS SELECT 'one'");
@@ -82,7 +82,7 @@ class SqlDatabasesTest {
     }
 
     @Test
-    void whatIsPersistedIsThereAfterwards() throws Exception {
+    void persistedDataSurvivesReopen() throws Exception {
         databases.leadershipGained(1);
         databases.settle(Set.of(1L, 2L));
         write(1, "CREATE TABLE t AS SELECT 'one'");
@@ -98,7 +98,7 @@ class SqlDatabasesTest {
     }
 
     @Test
-    void whatIsLeftOfDroppedOnesGoesWhenTheLogRunsAndNotBefore() throws Exception {
+    void leftoverFilesAreDeletedBySweepButNotByBegin() throws Exception {
         Path left = Files.createFile(directory.resolve("1.db"));
 
         databases.begin(Map.of(2L, 0L), 7);
@@ -108,9 +108,9 @@ class SqlDatabasesTest {
         assertThat(left).doesNotExist();
     }
 
-    /** The log is cut behind what counts. */
+    /** The Raft log is compacted up to the reported index, so that index must be durable. */
     @Test
-    void whatAKillLeftIsMadeDurableBeforeItCounts() throws Exception {
+    void walLeftByCrashIsCheckpointedBeforeItCountsAsDurable() throws Exception {
         databases.leadershipGained(1);
         databases.settle(Set.of(1L));
         write(1, "CREATE TABLE t AS SELECT 'one'");
@@ -128,7 +128,7 @@ class SqlDatabasesTest {
     }
 
     @Test
-    void theLastDamagedFilesOutliveTheirDatabases() throws Exception {
+    void keepsNewestCorruptFilesOfDroppedDatabases() throws Exception {
         databases.settle(Set.of(1L, 2L));
         for (int id = 1; id <= 6; id++) {
             Path damaged = Files.createFile(directory.resolve(id + ".db.damaged"));
@@ -136,7 +136,7 @@ class SqlDatabasesTest {
         }
 
         databases.settle(Set.of(1L));
-        databases.close(); // when what was dropped is gone
+        databases.close(); // waits until the dropped database is removed
         databases.begin(Map.of(1L, 0L), 7);
         databases.sweep();
 
@@ -146,9 +146,9 @@ class SqlDatabasesTest {
         }
     }
 
-    /** A member may be slower than its leader for good. */
+    /** A member may be permanently slower than its leader. */
     @Test
-    void whoeverNeedsAnIndexWaitsForItAndNotForWhatComesAfter() throws Exception {
+    void awaitDoneWaitsForGivenIndexOnly() throws Exception {
         databases.leadershipGained(1);
         databases.settle(Set.of(1L));
         List<SqlRound> rounds =
@@ -190,7 +190,7 @@ class SqlDatabasesTest {
     }
 
     @Test
-    void whatNobodyUsesIsClosedAndOpensAgainForWhoeverNeedsIt() throws Exception {
+    void idleDatabaseIsClosedAndReopenedOnDemand() throws Exception {
         databases.leadershipGained(1);
         databases.settle(Set.of(1L));
         write(1, "CREATE TABLE t AS SELECT 'one' AS x");
@@ -205,9 +205,9 @@ class SqlDatabasesTest {
         assertThat(read(1)).isEqualTo("more");
     }
 
-    /** Clients are served until the copy is whole, and the first of them has the file opened. */
+    /** Clients are served until the snapshot is complete, and the first of them reopens the database file. */
     @Test
-    void whoOpensADatabaseLeavesTheCopyAloneThatIsToTakeItsPlace() throws Exception {
+    void openingDatabaseKeepsStagedSnapshot() throws Exception {
         databases.leadershipGained(1);
         databases.settle(Set.of(1L));
         write(1, "CREATE TABLE t AS SELECT 'one'");
@@ -226,7 +226,7 @@ class SqlDatabasesTest {
     }
 
     @Test
-    void whatACrashLeftOfACopyGoesAtTheStart() throws Exception {
+    void partialSnapshotIsDeletedAtStart() throws Exception {
         Path half = databases.coming(1);
         Files.writeString(half, "half of one");
 
@@ -235,9 +235,9 @@ class SqlDatabasesTest {
         assertThat(half).doesNotExist();
     }
 
-    /** What it lets go while the former one is closed is in no copy that was made before. */
+    /** Commit groups that are discarded while the old instance closes are missing from any earlier snapshot. */
     @Test
-    void aCopyThatLacksWhatWasLetGoAtTheLastMomentServesNobody() throws Exception {
+    void rejectsSnapshotOlderThanDiscardedBacklog() throws Exception {
         databases.leadershipGained(1);
         databases.settle(Set.of(1L));
         write(1, "CREATE TABLE t AS SELECT 'old' AS x");
@@ -259,7 +259,7 @@ class SqlDatabasesTest {
                 failure.set(e);
             }
         });
-        synchronized (damaged) { // which it cannot close before that
+        synchronized (damaged) { // blocks the old instance from closing
             renewing.start();
             while (renewing.getState() != Thread.State.BLOCKED) {
                 Thread.sleep(1);
@@ -276,7 +276,7 @@ class SqlDatabasesTest {
     }
 
     @Test
-    void theLogDoesNotWaitForOneThatTakesAnothersPlace() throws Exception {
+    void replacingDatabaseDoesNotBlockApplyThread() throws Exception {
         databases.leadershipGained(1);
         databases.settle(Set.of(1L));
         List<SqlRound> rounds = List.of(write(1, "CREATE TABLE t(a)"), write(1, "INSERT INTO t VALUES (1)"));
@@ -298,7 +298,7 @@ class SqlDatabasesTest {
                 }
             });
             renewing.start();
-            while (renewing.getState() != Thread.State.WAITING) { // for room behind the first round
+            while (renewing.getState() != Thread.State.WAITING) { // for queue capacity after the first commit group
                 Thread.sleep(1);
             }
 
@@ -321,9 +321,9 @@ class SqlDatabasesTest {
         }
     }
 
-    /** A copy of all databases takes long. */
+    /** Transferring a snapshot of all databases takes long, so the backlog can be large. */
     @Test
-    void whatComesWhileOneIsReplacedNeedNotFitIntoMemory() throws Exception {
+    void backlogDuringReplacementSpillsToDisk() throws Exception {
         databases.leadershipGained(1);
         databases.settle(Set.of(1L));
         List<SqlRound> rounds =
@@ -345,7 +345,7 @@ class SqlDatabasesTest {
     }
 
     @Test
-    void aThousandTakeNeitherThreadsNorFilesBeforeTheyAreUsed() throws Exception {
+    void unusedDatabasesNeedNoThreadsOrFiles() throws Exception {
         ThreadPoolExecutor threads = (ThreadPoolExecutor) Executors.newCachedThreadPool();
         Surroundings counted = new Surroundings(
                 (round, term, lost) -> {}, 1, 1, () -> 0, () -> 0, () -> null, threads, MemberOfGroup::fail);
@@ -360,9 +360,9 @@ class SqlDatabasesTest {
         }
     }
 
-    /** Closing one takes as long as a statement there: the log brings keys, too. */
+    /** Closing a database waits for its running statement, and the apply thread also serves the key-value store. */
     @Test
-    void theLogDoesNotWaitUntilADroppedOneIsGone() throws Exception {
+    void droppingDatabaseDoesNotBlockApplyThread() throws Exception {
         Path home = directory.resolve("dropping");
         Queue<Runnable> tasks = new ArrayDeque<>();
         Surroundings surroundings = new Surroundings(
@@ -383,7 +383,7 @@ class SqlDatabasesTest {
     }
 
     private static void letGo(SqlDatabase idle) throws InterruptedException {
-        while (idle.isOpen()) { // the thread that did the round may yet be about to end
+        while (idle.isOpen()) { // the thread that applied the entry may not have finished yet
             idle.closeIfIdle(0);
             Thread.sleep(1);
         }

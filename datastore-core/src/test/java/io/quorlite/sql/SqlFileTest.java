@@ -24,7 +24,7 @@ class SqlFileTest {
 
     private Path copy;
 
-    /** With rules that only this store's functions know, and one that no longer holds. */
+    /** Creates a copy whose schema uses Quorlite's own SQL functions in a constraint and a generated column. */
     @BeforeEach
     void copy() throws Exception {
         copy = directory.resolve("copy");
@@ -51,7 +51,7 @@ class SqlFileTest {
     }
 
     @Test
-    void whatLiesBehindItIsNotItsOwn() throws Exception {
+    void ignoresBytesAppendedAfterDatabase() throws Exception {
         long length = Files.size(copy);
         assertThat(DatabaseCopies.length(copy)).isEqualTo(length);
         assertThat(SqlFile.verify(copy, Pace.full())).isEqualTo(5);
@@ -63,7 +63,7 @@ class SqlFileTest {
     }
 
     @Test
-    void onOfABackupHasItsRowsAndRoundsAndNothingOfItsLog() throws Exception {
+    void detachKeepsRowsAndSequenceAndResetsLogPosition() throws Exception {
         long length = Files.size(copy);
 
         SqlFile.detach(copy);
@@ -77,9 +77,9 @@ class SqlFileTest {
         }
     }
 
-    /** Clients may leave them so; their rows are no business of ours. */
+    /** Clients can leave a full-text index out of sync with its content, which is not file corruption. */
     @Test
-    void fullTextThatIsNotInStepWithItsRowsIsNoDamage() throws Exception {
+    void outOfSyncFullTextIndexIsNotCorruption() throws Exception {
         try (Connection connection = DatabaseCopies.openForChange(copy);
                 Statement statement = connection.createStatement()) {
             statement.execute("CREATE VIRTUAL TABLE older USING fts4(content='numbers', n)");
@@ -98,7 +98,7 @@ class SqlFileTest {
     }
 
     @Test
-    void aDamagedOneIsToldAndSoIsOneThatIsNone() throws Exception {
+    void verifyRejectsCorruptFileAndNonDatabase() throws Exception {
         damage();
         assertThatThrownBy(() -> SqlFile.verify(copy, Pace.full())).isInstanceOf(CorruptDatabaseException.class);
 
@@ -108,7 +108,7 @@ class SqlFileTest {
 
     private void damage() throws IOException {
         try (RandomAccessFile file = new RandomAccessFile(copy.toFile(), "rw")) {
-            file.seek(8192); // where it says which page belongs to which, and behind it
+            file.seek(8192); // the pointer-map page
             file.write(new byte[8192]);
         }
     }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What is replaced answers as SQLite does, but for what it takes from the machine. */
+/** Tests that the replaced functions behave like SQLite's, except for their machine-dependent inputs. */
 class SqlFunctionsTest {
     private static final long NOW = 1_790_000_123_456L; // 2026-09-21 14:15:23.456
     private static final List<String> NUMBERS = List.of(
@@ -41,7 +41,7 @@ class SqlFunctionsTest {
     }
 
     @Test
-    void thePresentIsTheStatements() throws SQLException {
+    void currentTimeIsStatementTimestamp() throws SQLException {
         assertThat(ask("CURRENT_TIMESTAMP")).isEqualTo("2026-09-21 14:15:23");
         assertThat(ask("CURRENT_DATE || ' ' || CURRENT_TIME")).isEqualTo("2026-09-21 14:15:23");
         assertThat(ask("datetime() || date('NOW', '+1 month') || time('now', 'subsec')"))
@@ -54,7 +54,7 @@ class SqlFunctionsTest {
     }
 
     @Test
-    void otherTimesAreSqlitesOwn() throws SQLException {
+    void explicitTimesMatchSqlite() throws SQLException {
         for (String time : List.of(
                 "'2024-02-29 23:59:59.999'",
                 "'nonsense'",
@@ -81,7 +81,7 @@ class SqlFunctionsTest {
     }
 
     @Test
-    void mathematicsAreSqlitesButForTheLastBits() throws SQLException {
+    void mathFunctionsMatchSqliteWithinRounding() throws SQLException {
         for (PureMath function : PureMath.values()) {
             for (String x : NUMBERS) {
                 for (String y : function.arguments() == 2 ? NUMBERS : List.of("")) {
@@ -96,7 +96,7 @@ class SqlFunctionsTest {
     }
 
     @Test
-    void chanceComesFromTheSeed() throws SQLException {
+    void randomFunctionsAreDeterminedBySeed() throws SQLException {
         String drawn = "random() || ' ' || hex(randomblob(9)) || ' ' || uuid()";
         Object first = ask(drawn);
         Object second = ask(drawn);
@@ -110,9 +110,9 @@ class SqlFunctionsTest {
         assertThatThrownBy(() -> ask("random(1)")).hasMessageContaining("wrong number of arguments");
     }
 
-    /** Wherever they are written: no statement has to be changed for it. */
+    /** The replacements apply everywhere without rewriting any SQL. */
     @Test
-    void theyWorkInDefaultsTriggersIndexesAndGeneratedColumns() throws SQLException {
+    void replacementsWorkInDefaultsTriggersIndexesAndGeneratedColumns() throws SQLException {
         try (Statement statement = connection.createStatement()) {
             statement.executeUpdate(
                     "CREATE TABLE t(a DEFAULT CURRENT_TIMESTAMP, b DEFAULT (random()), c AS (exp(1)), d)");
@@ -127,7 +127,7 @@ class SqlFunctionsTest {
     }
 
     @Test
-    void refusesWhatDependsOnTheMachineWhereMembersWouldDiffer() throws SQLException {
+    void rejectsNondeterministicTimeInReplicatedStatements() throws SQLException {
         assertThatThrownBy(() -> ask("datetime('now', 'localtime')"))
                 .hasMessageContaining("localtime depends on the machine: members would differ");
         assertThatThrownBy(() -> ask("datetime('2024-01-01', 'UTC')"))

@@ -57,7 +57,7 @@ class SqlReadersTest {
         return (Long) Objects.requireNonNull(rows).rows().get(0)[0];
     }
 
-    /** Whether the WAL can start over: a reader that still looks at what it has is in the way. */
+    /** Returns whether the WAL can be reset, which an open read transaction prevents. */
     private boolean isWalFree() throws SQLException {
         int busyMillis = database.writer().getBusyTimeout();
         database.writer().setBusyTimeout(0);
@@ -69,9 +69,9 @@ class SqlReadersTest {
     }
 
     @Test
-    void whoIdlesKeepsWhatItSawUntilThatChanges() throws Exception {
+    void idleReaderKeepsSnapshotUntilChangeIsAnnounced() throws Exception {
         assertThat(count()).isZero();
-        write("INSERT INTO t VALUES (1)"); // which nobody was told of
+        write("INSERT INTO t VALUES (1)"); // without notifying the pool
         assertThat(count()).as("seen without beginning anew").isZero();
         assertThat(isWalFree()).isFalse();
 
@@ -88,7 +88,7 @@ class SqlReadersTest {
     }
 
     @Test
-    void whoReadsWhileItChangesLetsGoOfItAfterwards() throws Exception {
+    void borrowedReaderReleasesOutdatedSnapshotOnReturn() throws Exception {
         ReadConnection<SqlReader> taken = readers.take();
         readers.changing(false);
         write("INSERT INTO t VALUES (1)");
@@ -100,7 +100,7 @@ class SqlReadersTest {
     }
 
     @Test
-    void whatAClientLeftOpenIsNotTheNextOnes() throws Exception {
+    void savepointDoesNotLeakToNextClient() throws Exception {
         ReadConnection<SqlReader> taken = readers.take();
         taken.reader().execute(taken.reader().traits("SAVEPOINT s"), List.of(), 0, 0);
         readers.giveBack(taken);

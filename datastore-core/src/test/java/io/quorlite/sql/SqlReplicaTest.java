@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two members of a database: one leads, the other does what the log says. */
+/** Tests two replicas of a database: a leader, and a follower that applies its commit groups. */
 @RealTime
 @SafetyVerdict
 class SqlReplicaTest {
@@ -47,7 +47,7 @@ class SqlReplicaTest {
     }
 
     @Test
-    void aRoundIsSeenOnceTheLogHasIt() throws Exception {
+    void commitGroupIsAppliedOnceOnLeaderAndFollower() throws Exception {
         SqlRound round = make("INSERT INTO t(b) VALUES (random())");
         assertThat(Tables.rows(follower.writer(), "SELECT count(*) FROM t")).containsExactly("1");
         assertThat(leader.position().sequence()).isEqualTo(1);
@@ -63,7 +63,7 @@ class SqlReplicaTest {
     }
 
     @Test
-    void ofTwoRoundsOnOneStateTheFirstInTheLogCounts() throws Exception {
+    void firstOfTwoGroupsOnSameStateWins() throws Exception {
         SqlRound lost = make("INSERT INTO t(b) VALUES ('lost')");
         OwnRound other = follower.begin(NOW);
         run(other.begin(9, NOTHING), "INSERT INTO t(b) VALUES ('won')");
@@ -79,7 +79,7 @@ class SqlReplicaTest {
     }
 
     @Test
-    void aMemberThatDiffersLearnsItBeforeItCommits() throws Exception {
+    void followerDetectsDivergenceBeforeCommitting() throws Exception {
         follower.writer().run("DELETE FROM t", List.of(), Answers.UNREAD);
         SqlRound round = make("INSERT INTO t(b) VALUES ('second')", "UPDATE t SET b = b || '!'");
 
@@ -91,7 +91,7 @@ class SqlReplicaTest {
     }
 
     @Test
-    void constraintsThatTheCommitChecksFailAlikeEverywhere() throws Exception {
+    void deferredConstraintFailsIdenticallyOnAllMembers() throws Exception {
         commit("CREATE TABLE c(t REFERENCES t DEFERRABLE INITIALLY DEFERRED)");
         SqlRound wrong = make("INSERT INTO c VALUES (77)");
         assertThat(wrong.alone()).isTrue();
@@ -129,7 +129,7 @@ class SqlReplicaTest {
     }
 
     @Test
-    void oneTransactionsRollbackLeavesTheOthers() throws Exception {
+    void rollbackOfOneTransactionKeepsOthersInGroup() throws Exception {
         OwnRound round = leader.begin(NOW);
         run(round.begin(1, NOTHING), "INSERT INTO t(b) VALUES (hex(randomblob(4)))");
         round.finish();
@@ -147,12 +147,12 @@ class SqlReplicaTest {
         assertThat(Tables.rows(leader.writer(), "SELECT a, length(b) FROM t")).containsExactly("1|5", "2|8", "3|5");
     }
 
-    /** Where the line never gets empty those who are done would wait for nothing. */
+    /** If the queue never empties, the finished transactions would otherwise wait indefinitely. */
     @Test
-    void aRoundIsFullWhenManyCameAndWentWithoutAnEnd() throws Exception {
+    void groupIsFullAfterManyAbandonedTransactions() throws Exception {
         OwnRound round = leader.begin(NOW);
         round.begin(1, NOTHING);
-        round.abandon(); // before anybody waits for the round
+        round.abandon(); // not counted, because no finished transaction is waiting yet
         run(round.begin(2, NOTHING), "INSERT INTO t(b) VALUES ('done')");
         round.finish();
         for (int i = 0; i < OwnRound.FRUITLESS_MAX; i++) {
@@ -166,7 +166,7 @@ class SqlReplicaTest {
     }
 
     @Test
-    void whatFailedHalfwayIsKeptAndWhatOnlyFailedIsNot() throws Exception {
+    void replicatesPartialFailureButNotCleanFailure() throws Exception {
         OwnRound round = leader.begin(NOW);
         OwnTransaction failed = round.begin(1, NOTHING);
         assertThatThrownBy(() -> run(failed, "INSERT INTO t(b) VALUES ('x'), ('first')"))
@@ -182,9 +182,9 @@ class SqlReplicaTest {
         assertThat(Tables.rows(follower.writer(), "SELECT b FROM t")).containsExactlyInAnyOrder("first", "x");
     }
 
-    /** The connection is everybody's; a session hears of its own rows only. */
+    /** All sessions share the write connection, but each must see only its own {@code last_insert_rowid()}. */
     @Test
-    void aSessionRemembersItsOwnRow() throws Exception {
+    void lastInsertRowidAndChangesArePerSession() throws Exception {
         OwnRound round = leader.begin(NOW);
         OwnTransaction other = round.begin(1, NOTHING);
         run(other, "INSERT INTO t VALUES (50, 'other')");
@@ -204,7 +204,7 @@ class SqlReplicaTest {
     }
 
     @Test
-    void anInterruptedStatementTakesNothingAlong() throws Exception {
+    void interruptedStatementKeepsEarlierWorkOfGroup() throws Exception {
         OwnRound round = leader.begin(NOW);
         run(round.begin(1, NOTHING), "INSERT INTO t(b) VALUES (hex(randomblob(4)))");
         round.finish();
@@ -227,7 +227,7 @@ class SqlReplicaTest {
     }
 
     @Test
-    void refusesTheLastRowidThereIs() throws Exception {
+    void rejectsInsertOfLargestRowid() throws Exception {
         OwnRound round = leader.begin(NOW);
         OwnTransaction transaction = round.begin(1, NOTHING);
         run(transaction, "INSERT INTO t(b) VALUES ('kept')");
@@ -240,7 +240,7 @@ class SqlReplicaTest {
     }
 
     @Test
-    void aTransactionHasBounds() throws Exception {
+    void rejectsOversizedTransactionAndMissingParameter() throws Exception {
         OwnTransaction transaction = leader.begin(NOW).begin(1, NOTHING);
         SqlValue large = SqlValue.of(new byte[(int) OwnTransaction.BYTES_MAX]);
         assertThatThrownBy(() -> transaction.execute(
@@ -252,7 +252,7 @@ class SqlReplicaTest {
     }
 
     @Test
-    void aRestartGoesOnWhereTheLogWas() throws Exception {
+    void restartDiscardsUncommittedGroupAndKeepsPosition() throws Exception {
         make("INSERT INTO t(b) VALUES ('not in the log')");
         RoundPosition position = leader.position();
         leader.close();
@@ -262,9 +262,8 @@ class SqlReplicaTest {
         assertEqual();
     }
 
-    /** Again and again: it may come before the statement runs, and again when it ended another. */
     @Test
-    void whatIsUndoneWithoutAChangeOfTheSchemaLeavesWhatIsKnownOfStatements() throws Exception {
+    void rollbackWithoutSchemaChangeKeepsCachedTraits() throws Exception {
         StatementTraits known = leader.writer().traits("INSERT INTO t(b) VALUES (1)");
         make("INSERT INTO t(b) VALUES (1)");
         leader.undo();
@@ -272,18 +271,19 @@ class SqlReplicaTest {
     }
 
     @Test
-    void anUndoneChangeOfTheSchemaIsForgottenEachTime() throws Exception {
+    void rollbackOfSchemaChangeInvalidatesCacheAfterReplays() throws Exception {
         OwnRound round = leader.begin(NOW);
         run(round.begin(++seed, NOTHING), "CREATE TABLE brief(a)");
         round.finish();
         for (int i = 0; i < 2; i++) {
-            round.repeat(); // undone and done again
+            round.repeat(); // rolls back and replays
             assertThat(leader.writer().traits("DELETE FROM brief").counts()).isTrue();
         }
         leader.undo();
         assertThatThrownBy(() -> leader.writer().traits("DELETE FROM brief")).hasMessageContaining("no such table");
     }
 
+    /** Interrupts the writer repeatedly, because an interrupt may arrive before the statement starts. */
     private void interruptUntil(AtomicBoolean ended) {
         try {
             while (!ended.get()) {
@@ -299,7 +299,7 @@ class SqlReplicaTest {
         return transaction.execute(transaction.traits(sql), List.of(), NOW, 0);
     }
 
-    /** A round of one transaction that waits for the log. */
+    /** Builds and seals a commit group with one transaction on the leader. */
     private SqlRound make(String... statements) throws SqlFailure, SQLException {
         OwnRound round = leader.begin(NOW);
         OwnTransaction transaction = round.begin(++seed, NOTHING);

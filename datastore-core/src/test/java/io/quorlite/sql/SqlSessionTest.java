@@ -53,7 +53,7 @@ class SqlSessionTest {
     }
 
     @Test
-    void aTransactionReadsOneStateAndItsOwnWrites() throws Exception {
+    void transactionReadsSnapshotAndItsOwnWrites() throws Exception {
         run(one, "BEGIN");
         assertThat(run(one, "SELECT b FROM t WHERE a = 1")).isEqualTo("10");
         run(two, "UPDATE t SET b = 21 WHERE a = 2");
@@ -70,10 +70,10 @@ class SqlSessionTest {
     }
 
     @Test
-    void whatWasReadMayStandWhereOthersWroteElsewhere() throws Exception {
+    void concurrentWriteToUnreadRowsCausesNoConflict() throws Exception {
         one.begin(false);
         assertThat(run(one, "SELECT b FROM t WHERE a = 1")).isEqualTo("10");
-        run(one, "SELECT random(), datetime('now', 'subsec'), uuid()"); // the same when it is asked again
+        run(one, "SELECT random(), datetime('now', 'subsec'), uuid()"); // must give the same values when replayed
         assertThatThrownBy(() -> run(one, "SELECT c FROM t")).hasMessage("no such column: c");
         run(one, "SAVEPOINT s");
         run(two, "UPDATE t SET b = 21 WHERE a = 2");
@@ -85,7 +85,7 @@ class SqlSessionTest {
     }
 
     @Test
-    void whatWasReadAndHasChangedIsAConflict() throws Exception {
+    void concurrentChangeOfReadRowsCausesConflict() throws Exception {
         one.begin(false);
         run(one, "SELECT sum(b) FROM t");
         run(two, "UPDATE t SET b = 21 WHERE a = 2");
@@ -98,7 +98,7 @@ class SqlSessionTest {
     }
 
     @Test
-    void whoTakesTheWriterAtOnceMeetsNoConflict() throws Exception {
+    void beginImmediateAvoidsConflict() throws Exception {
         run(one, "BEGIN IMMEDIATE");
         assertThat(run(one, "SELECT b FROM t WHERE a = 1")).isEqualTo("10");
         AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
@@ -117,9 +117,9 @@ class SqlSessionTest {
         assertThat(run(one, "SELECT b FROM t WHERE a = 1")).isEqualTo("22");
     }
 
-    /** Hibernate asks for its row by a query of its own. */
+    /** Hibernate fetches the generated key with a separate query. */
     @Test
-    void aSessionIsToldOfItsOwnRow() throws Exception {
+    void sessionSeesItsOwnLastInsertRowidAndChanges() throws Exception {
         run(one, "INSERT INTO t(b) VALUES (?)", "mine");
         run(two, "INSERT INTO t(b) VALUES ('other'), ('more')");
         assertThat(run(one, "SELECT last_insert_rowid() || ' ' || changes()")).isEqualTo("3 1");
@@ -131,9 +131,9 @@ class SqlSessionTest {
         assertThat(run(one, "SELECT changes() || group_concat(x) FROM u")).isEqualTo("17,10");
     }
 
-    /** Who inserts and thinks would meet a conflict whenever others insert. */
+    /** Otherwise an idle transaction that has inserted would conflict with every concurrent insert. */
     @Test
-    void whoWasNotToldOfItsRowMayGetAnother() throws Exception {
+    void unreturnedRowidMayChangeOnReplay() throws Exception {
         one.begin(false);
         one.tellRowids(false);
         run(one, "INSERT INTO t(b) VALUES ('mine')");
@@ -145,7 +145,7 @@ class SqlSessionTest {
     }
 
     @Test
-    void severalSetsOfParametersAreOneWrite() throws Exception {
+    void batchOfParameterSetsIsAtomic() throws Exception {
         List<List<SqlValue>> sets =
                 List.of(List.of(SqlValue.of(8L)), List.of(SqlValue.of(9L)), List.of(SqlValue.of(1L)));
         assertThatThrownBy(() -> one.execute("INSERT INTO t(a) VALUES (?)", sets))
@@ -157,7 +157,7 @@ class SqlSessionTest {
     }
 
     @Test
-    void aQueryCanBeEndedFromOutside() throws Exception {
+    void queryCanBeCancelledFromAnotherThread() throws Exception {
         AtomicReference<@Nullable SqlFailure> ended = new AtomicReference<>();
         Thread endless = new Thread(() -> {
             try {
@@ -175,7 +175,10 @@ class SqlSessionTest {
         assertThat(run(one, "SELECT count(*) FROM t")).isEqualTo("2");
     }
 
-    /** The first row, its values parted by strokes; empty for none. */
+    /**
+     * Runs a statement and returns its first row, with values separated by {@code |}, or an empty string if it has no
+     * rows.
+     */
     static String run(SqlSession session, String sql, Object... parameters) throws SqlFailure {
         List<SqlValue> values = Arrays.stream(parameters).map(SqlValue::of).toList();
         SqlRows rows = session.execute(sql, List.of(values)).get(0).rows();

@@ -18,9 +18,9 @@ import java.util.Set;
 import java.util.stream.LongStream;
 
 /**
- * Three members of a database, in one thread, from a seed: each makes rounds when it thinks that it may, goes through the log at
- * its own pace, and is stopped and started again. The log and its entries are as in a store; what is decided here is only
- * what happens when.
+ * A seeded, single-threaded simulation of three members with one database. Each member builds commit groups whether or
+ * not it is the leader, applies the log at its own pace, and is restarted. The log entries are real; the simulation
+ * controls only the order of events.
  */
 final class SqlSimulation {
     private static final int MEMBERS = 3;
@@ -40,7 +40,7 @@ final class SqlSimulation {
         }
     }
 
-    /** Lets so many things happen, and then everybody come to the end of the log. */
+    /** Runs the given number of random steps, then lets all members apply the whole log. */
     void run(int steps) throws IOException, SqlFailure, SQLException {
         SimulatedSqlMember first = members.get(0);
         first.makeSchema(this::entry);
@@ -75,7 +75,7 @@ final class SqlSimulation {
         return members;
     }
 
-    /** What committed rounds did, on any member. */
+    /** Returns the kinds of apply result that occurred on any member. */
     Set<SqlReplica.Met> met() {
         Set<SqlReplica.Met> met = EnumSet.noneOf(SqlReplica.Met.class);
         members.forEach(member -> met.addAll(member.met().keySet()));

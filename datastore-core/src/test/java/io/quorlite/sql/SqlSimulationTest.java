@@ -17,7 +17,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Whatever leaders, restarts and clients do: members that went through one log have the same rows. A seed that fails stays here. */
+/**
+ * Tests that members which applied the same log have the same rows, despite leader changes and restarts. Add any
+ * failing seed here as a regression case.
+ */
 @SingleJdk
 class SqlSimulationTest {
     private static final int STEPS = 150;
@@ -28,22 +31,22 @@ class SqlSimulationTest {
     Path directory;
 
     @Test
-    void membersAreEqual() throws Exception {
+    void replicasConverge() throws Exception {
         for (long seed : Seeds.take(SEEDS)) {
-            membersAreEqualWithSeed(seed);
+            replicasConvergeWithSeed(seed);
         }
     }
 
     @Hunt
     @Test
-    void membersAreEqualWithFreshSeeds() throws Exception {
-        SeedLoop.run("sql", MINUTES, this::membersAreEqualWithSeed);
+    void replicasConvergeWithFreshSeeds() throws Exception {
+        SeedLoop.run("sql", MINUTES, this::replicasConvergeWithSeed);
     }
 
     @ParameterizedTest
     @ValueSource(longs = 0)
     @Full
-    void membersAreEqualWithSeed(long seed) throws Exception {
+    void replicasConvergeWithSeed(long seed) throws Exception {
         SqlSimulation simulation = new SqlSimulation(Files.createDirectory(directory.resolve("seed-" + seed)), seed);
         simulation.run(STEPS);
 

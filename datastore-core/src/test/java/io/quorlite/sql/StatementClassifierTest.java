@@ -77,7 +77,7 @@ class StatementClassifierTest {
         PRAGMA cache_size                                      | QUERY
         PRAGMA synchronous = OFF                               | NOTHING
         """)
-    void tellsWhatBecomesOfIt(String sql, Role role) throws Exception {
+    void classifiesStatementRole(String sql, Role role) throws Exception {
         assertThat(classifier.traits(sql).role()).isEqualTo(role);
     }
 
@@ -99,7 +99,7 @@ class StatementClassifierTest {
         DELETE FROM _QUORLITE                  | names that begin with _quorlite are the cluster's
         SAVEPOINT _quorlite                    | names that begin with _quorlite are the cluster's
         """)
-    void refusesWhatCannotBeTheSameEverywhere(String sql, String message) {
+    void rejectsStatementsThatCannotBeReplicated(String sql, String message) {
         assertThatThrownBy(() -> classifier.traits(sql))
                 .isInstanceOfSatisfying(
                         SqlFailure.class, e -> assertThat(e.kind()).isEqualTo(SqlFailure.Kind.REFUSED))
@@ -107,12 +107,12 @@ class StatementClassifierTest {
     }
 
     @Test
-    void aVacuumGivesPagesBackAndNumbersNothingAnew() throws Exception {
+    void rewritesVacuumAsIncrementalVacuum() throws Exception {
         assertThat(classifier.traits("VACUUM").sql()).isEqualTo("PRAGMA incremental_vacuum");
     }
 
     @Test
-    void passesSqlitesOwnWordsOn() {
+    void preservesSqliteErrorMessage() {
         assertThatThrownBy(() -> classifier.traits("SELEKT 1"))
                 .isInstanceOfSatisfying(
                         SqlFailure.class, e -> assertThat(e.code()).isEqualTo(1))
@@ -120,7 +120,7 @@ class StatementClassifierTest {
     }
 
     @Test
-    void seesWhatTriggersAndConstraintsMayDo() throws Exception {
+    void detectsPartialFailureSchemaChangeAndSessionFunctions() throws Exception {
         assertThat(classifier.traits("INSERT OR FAIL INTO t(b) VALUES (1)").mayFailHalfway())
                 .isTrue();
         assertThat(classifier.traits("INSERT OR ABORT INTO t(b) VALUES (1)").mayFailHalfway())
@@ -132,21 +132,24 @@ class StatementClassifierTest {
     }
 
     @Test
-    void knowsWhoseRowidIsLast() throws Exception {
+    void detectsEffectOnLastInsertRowid() throws Exception {
         assertThat(classifier.traits("INSERT INTO t(b) VALUES (1)").rowid()).isEqualTo(Rowid.SET);
         assertThat(classifier.traits("UPDATE t SET b = 1").rowid()).isEqualTo(Rowid.STAYS);
         assertThat(classifier.traits("INSERT INTO z VALUES (1)").rowid()).isEqualTo(Rowid.STAYS);
         assertThat(classifier.traits("INSERT INTO v VALUES (1)").rowid())
-                .isEqualTo(Rowid.STAYS); // a trigger's is its own
+                .isEqualTo(Rowid.STAYS); // an insert by a trigger does not change it
         assertThat(classifier
                         .traits("INSERT INTO t(b) VALUES (1) ON CONFLICT (b) DO UPDATE SET c = 1")
                         .rowid())
                 .isEqualTo(Rowid.DEPENDS);
     }
 
-    /** An index on the present would not find its rows tomorrow; a default of the same statement may ask for it. */
+    /**
+     * An index on the current time would not find its rows later, but a default in the same statement may use the
+     * current time.
+     */
     @Test
-    void knowsWhereThePresentMustNotBeAskedFor() throws Exception {
+    void detectsFunctionsThatMustNotReadCurrentTime() throws Exception {
         assertThat(classifier.traits("INSERT INTO t(b) VALUES ('now')").timeless())
                 .isEqualTo(TimeFunction.DATE.bit());
         assertThat(classifier.traits("INSERT INTO t(b) VALUES (date('now'))").timeless())
@@ -154,7 +157,7 @@ class StatementClassifierTest {
     }
 
     @Test
-    void anotherSchemaMakesAnotherStatement() throws Exception {
+    void reclassifiesAfterSchemaChange() throws Exception {
         String sql = "DELETE FROM z";
         assertThat(classifier.traits(sql).mayFailHalfway()).isFalse();
         run("CREATE TRIGGER y AFTER DELETE ON z BEGIN SELECT raise(FAIL, 'no'); END");

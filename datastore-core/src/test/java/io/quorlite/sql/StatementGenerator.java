@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Draws statements that have much of what SQLite can do, and get in each other's way. */
+/** Generates random statements that cover many SQLite features and interfere with each other. */
 final class StatementGenerator {
     static final List<String> SCHEMA = List.of(
             "CREATE TABLE item(id INTEGER PRIMARY KEY AUTOINCREMENT, name TEXT UNIQUE, amount REAL CHECK (amount < 90),"
@@ -104,7 +104,7 @@ final class StatementGenerator {
         };
     }
 
-    /** A part of a transaction that may be undone: its statements in order. */
+    /** Returns the statements of a savepoint block, which is rolled back half of the time. */
     List<Drawn> savepoint() {
         List<Drawn> part = new ArrayList<>(List.of(new Drawn("SAVEPOINT s"), change(), change()));
         if (random.chance(0.5)) {

@@ -23,7 +23,7 @@ class StatementTimeoutTest {
     }
 
     @Test
-    void manyShortCallsAskTheTimerOnce() {
+    void manyShortCallsShareOneTimerTask() {
         try (StatementTimeout timeout = new StatementTimeout(timer, () -> {})) {
             for (int i = 0; i < 100; i++) {
                 timeout.begin(LONG_MILLIS);
@@ -34,8 +34,8 @@ class StatementTimeoutTest {
     }
 
     @Test
-    void aCallThatMayTakeLessIsLookedAtBefore() throws Exception {
-        CountDownLatch cancelled = new CountDownLatch(3); // again and again, until it has ended
+    void shorterTimeoutReschedulesTimer() throws Exception {
+        CountDownLatch cancelled = new CountDownLatch(3); // the cancellation repeats until the call ends
         try (StatementTimeout timeout = new StatementTimeout(timer, cancelled::countDown)) {
             timeout.begin(LONG_MILLIS);
             timeout.end();
@@ -46,11 +46,11 @@ class StatementTimeoutTest {
     }
 
     @Test
-    void aCallIsNotEndedForTheOneBeforeIt() throws Exception {
+    void callIsNotCancelledByPreviousCallsTimeout() throws Exception {
         CountDownLatch cancelled = new CountDownLatch(1);
         try (StatementTimeout timeout = new StatementTimeout(timer, cancelled::countDown)) {
             CountDownLatch looking = new CountDownLatch(1);
-            timer.submit(() -> looking.await(30, TimeUnit.SECONDS)); // so that the look comes late
+            timer.submit(() -> looking.await(30, TimeUnit.SECONDS)); // delays the first timeout check
             timeout.begin(1);
             timeout.end();
             timeout.begin(LONG_MILLIS);

@@ -4,9 +4,9 @@ import io.quorlite.command.SqlStatement.Memory;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A client's transaction on the member that leads, for simulations that have one thread: it waits for nobody. */
+/** A non-blocking write transaction on the leader, for single-threaded simulations. */
 public final class SteppedWrite {
-    /** What its client knows of it. */
+    /** The transaction's outcome as its client sees it. */
     public enum End {
         OPEN,
         KEPT,
@@ -20,12 +20,12 @@ public final class SteppedWrite {
         this.turn = turn;
     }
 
-    /** Runs the statements and ends the transaction; null where that was not possible, and nothing is left of it. */
+    /** Runs the statements and starts the commit. Returns null if that is not possible, for example on a follower. */
     public static @Nullable SteppedWrite begin(SqlDatabase database, long seed, String... statements) {
         OpenDatabase open = database.take();
         try {
             if (open.replica().own() != null) {
-                return null; // it would wait for its turn
+                return null; // it would block on the write lock
             }
             Turn turn = open.leader().turn(new Transcript(seed, new Memory(0, 0)), false);
             for (String sql : statements) {
@@ -48,7 +48,7 @@ public final class SteppedWrite {
         return refused == null ? End.KEPT : refused.kind() == SqlFailure.Kind.CONFLICT ? End.LOST : End.UNKNOWN;
     }
 
-    /** What a query finds in the database on this member, what is not committed aside. */
+    /** Runs a query on this member's committed data, after rolling back any uncommitted commit group. */
     public static List<String> rows(SqlDatabase database, String query) {
         OpenDatabase open = database.take();
         try {

@@ -10,11 +10,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** All that a database has, as text that can be compared. */
+/** Dumps a database's contents as strings, for comparison. */
 final class Tables {
     private Tables() {}
 
-    /** Each table's rows in the order in which it has them; those of virtual tables behind them, and the schema. */
+    /**
+     * Returns the rows of every table in storage order, including shadow tables, plus the schema and the integrity
+     * check's result.
+     */
     static Map<String, List<String>> of(SqlWriter writer) throws SQLException {
         Map<String, List<String>> tables = new TreeMap<>();
         for (String name : rows(
@@ -26,7 +29,7 @@ final class Tables {
         return tables;
     }
 
-    /** The rows of a query, their values parted by strokes. */
+    /** Returns the rows of a query, with values separated by {@code |}. */
     static List<String> rows(SqlWriter writer, String query) throws SQLException {
         Answers.Kept answers = new Answers.Kept();
         writer.run(query, List.of(), answers);

@@ -28,8 +28,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Clients think, take long, change their minds and are cancelled, while leaders come and go. Whatever one was told of a transaction
- * holds on all members, and each is there whole or not at all.
+ * Tests clients that pause, run slow statements, roll back and are cancelled, while the leader keeps changing. Every
+ * reported outcome must hold on all members, and every transaction must be atomic.
  */
 @Timeout(120)
 @Full
@@ -67,7 +67,7 @@ class ToldAndKeptTest {
     }
 
     @Test
-    void whatClientsWereToldHoldsEverywhere() throws Exception {
+    void reportedOutcomesHoldOnAllMembers() throws Exception {
         MemoryGroup group = new MemoryGroup(LongStream.rangeClosed(1, 3)
                 .mapToObj(id -> new Member(id, "m" + id, new PeerAddress("127.0.0.1", 0), false))
                 .toList());
@@ -91,7 +91,7 @@ class ToldAndKeptTest {
         for (Future<?> client : running) {
             client.get();
         }
-        writeOnLeader("CREATE TABLE last(x)"); // behind all whose outcome was unknown
+        writeOnLeader("CREATE TABLE last(x)"); // ordered after all transactions with an unknown outcome
 
         List<String> first = rows(members.get(0));
         for (MemberOfGroup member : members) {
@@ -159,7 +159,7 @@ class ToldAndKeptTest {
                     SqlSessionTest.run(session, sql);
                     return;
                 } catch (SqlFailure e) {
-                    if (e.kind() != SqlFailure.Kind.CONFLICT) { // it was elected once more in between
+                    if (e.kind() != SqlFailure.Kind.CONFLICT) { // a conflict means that another election intervened
                         throw e;
                     }
                 }

@@ -7,13 +7,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.junit.jupiter.api.Test;
 
-/** How long others wait for a client that thinks. */
+/** Tests the idle limit after which a transaction is preempted. */
 class TurnTest {
     private final Turn turn = new Turn(new Transcript(1, new Memory(0, 0)), new ReentrantLock().newCondition());
 
-    /** On a busy machine any call may take long, which is no right to keep everybody else out. */
+    /**
+     * On a busy machine any call may be slow, which must not let a client hold the write lock for much longer than the
+     * call took.
+     */
     @Test
-    void whoWorkedLongMayThinkInProportion() {
+    void idleLimitGrowsInProportionToSlowCall() {
         turn.worked(Turn.COSTLY_NANOS);
         assertThat(turn.thinkingNanosMax).isEqualTo(Turn.THINKING_NANOS);
         turn.worked(TimeUnit.MILLISECONDS.toNanos(60));

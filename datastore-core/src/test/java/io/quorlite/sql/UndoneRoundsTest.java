@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class UndoneRoundsTest {
-    /** Of a round, as it says. */
+    /** The declared heap size of each test commit group. */
     private static final long BYTES = 50L << 20;
 
     @TempDir
@@ -41,7 +41,7 @@ class UndoneRoundsTest {
     }
 
     @Test
-    void whatDoesNotFitIntoMemoryComesInOrderAndLeavesNoFile() throws Exception {
+    void spilledGroupsAreReturnedInOrderAndLeaveNoFile() throws Exception {
         try (UndoneRounds rounds = filled(5)) {
             assertThat(rounds.bytes()).isEqualTo(5 * BYTES);
             assertThat(directory).isEmptyDirectory();
@@ -56,7 +56,7 @@ class UndoneRoundsTest {
     }
 
     @Test
-    void whereTheDiskHasNoRoomACopyMustHaveThem() throws Exception {
+    void discardsBacklogWhenSpillLimitIsExceeded() throws Exception {
         diskBytes = 2 * BYTES;
         try (UndoneRounds rounds = filled(4)) {
             assertThat(rounds.letGoIndex()).isZero();
@@ -68,7 +68,7 @@ class UndoneRoundsTest {
     }
 
     @Test
-    void whatWasTakenInVainACopyMustHave() throws Exception {
+    void discardCoversGroupsThatWereAlreadyTaken() throws Exception {
         try (UndoneRounds rounds = filled(1)) {
             assertThat(rounds.take()).hasSize(1);
             rounds.letGo();

@@ -9,7 +9,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** An SQL error on the leader fails its transaction, stays out of the log, and leaves the database writable. */
+/**
+ * Tests that an SQL error on the leader fails its transaction, stays out of the log, and leaves the database writable.
+ */
 class WriterErrorsTest extends LeaderInTest {
     @ParameterizedTest
     @ValueSource(
@@ -53,7 +55,7 @@ class WriterErrorsTest extends LeaderInTest {
 
         assertThatThrownBy(() -> run(turn, sql)).satisfies(kind(Kind.REFUSED));
 
-        run(turn, "CREATE TABLE f4_data(a)"); // a shadow table of FTS5 only
+        run(turn, "CREATE TABLE f4_data(a)"); // that suffix is a shadow table only for FTS5
         run(turn, "DROP TABLE f4_data");
         run(turn, "ALTER TABLE f5 RENAME TO renamed");
         run(turn, "DROP TABLE f4");

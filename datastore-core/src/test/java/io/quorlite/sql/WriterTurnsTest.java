@@ -18,12 +18,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.sqlite.SQLiteCommitListener;
 
-/** Who has the writer, and when the others hear what became of their transactions. */
+/** Tests the scheduling of the write lock, and when clients learn the outcome of their transactions. */
 @RealTime
 @SafetyVerdict
 class WriterTurnsTest extends LeaderInTest {
     @Test
-    void whatEndsWhileTheLogDecidesLeavesTogether() throws Exception {
+    void transactionsQueuedDuringReplicationFormOneGroup() throws Exception {
         Future<?> first = clients.submit(() -> single("INSERT INTO t(b) VALUES ('first')"));
         Proposed alone = log.take();
         List<Future<?>> others = new ArrayList<>();
@@ -45,7 +45,7 @@ class WriterTurnsTest extends LeaderInTest {
     }
 
     @Test
-    void aLostRoundIsAConflictForAllInIt() throws Exception {
+    void lostGroupFailsItsTransactionsWithConflict() throws Exception {
         Future<?> lost = clients.submit(() -> single("INSERT INTO t(b) VALUES ('lost')"));
         log.take().lost().run();
         assertThatThrownBy(lost::get).cause().satisfies(kind(Kind.CONFLICT));
@@ -53,22 +53,22 @@ class WriterTurnsTest extends LeaderInTest {
         write("INSERT INTO t(b) VALUES ('next')");
     }
 
-    /** Who leads again has had everything from the time before. */
+    /** A re-elected leader has applied all entries of earlier terms, so a missing group will never arrive. */
     @Test
-    void aRoundOfAnEarlierTermIsLost() throws Exception {
+    void groupFromEarlierTermIsLostAfterReelection() throws Exception {
         Future<?> lost = clients.submit(() -> single("INSERT INTO t(b) VALUES ('lost')"));
         Proposed before = log.take();
         turns.close();
         assertThat(lost.isDone()).isFalse();
         turns.open(2);
         assertThatThrownBy(lost::get).cause().satisfies(kind(Kind.CONFLICT));
-        before.lost().run(); // told late
+        before.lost().run(); // a late notification
         write("INSERT INTO t(b) VALUES ('next')");
         assertThat(rows("SELECT b FROM t")).containsExactly("next");
     }
 
     @Test
-    void whatIsToldOfAClosedDatabaseIsNoMatter() throws Exception {
+    void ignoresLossNotificationAfterDatabaseIsClosed() throws Exception {
         Future<?> open = clients.submit(() -> single("INSERT INTO t(b) VALUES ('open')"));
         Proposed proposed = log.take();
         turns.retire();
@@ -79,7 +79,7 @@ class WriterTurnsTest extends LeaderInTest {
         assertThat(rows("SELECT * FROM t")).isEmpty();
     }
 
-    /** They were told that nothing was kept, so nothing may come of it later. */
+    /** The group's clients were told that their transactions failed, so it must never be committed later. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void neverProposesCommitGroupAfterWriterError(boolean ends) throws Exception {
@@ -97,7 +97,7 @@ class WriterTurnsTest extends LeaderInTest {
         Future<?> waits = clients.submit(() -> single("INSERT INTO t(b) VALUES ('waits')"));
         awaitWaiting(1);
         try (Statement statement = replica.database().writer().createStatement()) {
-            statement.execute("ROLLBACK"); // as if the disk had failed: nobody can undo or keep a part of it now
+            statement.execute("ROLLBACK"); // as after a disk failure: the savepoints are gone
         }
         if (ends) { // the group is discarded, and the next transaction starts a new one
             assertThatThrownBy(() -> transactions.commit(last)).satisfies(kind(Kind.CONFLICT));
@@ -119,9 +119,9 @@ class WriterTurnsTest extends LeaderInTest {
         failures.clear();
     }
 
-    /** Nobody would write until another member leads, and nothing would say why. */
+    /** Otherwise writes would hang without an error until another member became the leader. */
     @Test
-    void whereARoundCannotBeProposedForWantOfMemoryTheMemberFails() throws Exception {
+    void outOfMemoryDuringProposalStopsAllWrites() throws Exception {
         turns = new WriterTurns(
                 replica,
                 (round, term, lost) -> {
@@ -137,9 +137,9 @@ class WriterTurnsTest extends LeaderInTest {
         assertThatThrownBy(() -> single("INSERT INTO t(b) VALUES (2)")).satisfies(kind(Kind.UNAVAILABLE));
     }
 
-    /** "Duplicate key" would be a lie if what it rests on were lost. */
+    /** A duplicate-key error would be wrong if the conflicting row were then not committed. */
     @Test
-    void anErrorWaitsForWhatItRestsOn() throws Exception {
+    void constraintErrorWaitsForCommitOfConflictingRow() throws Exception {
         Future<?> held = clients.submit(() -> single("INSERT INTO t(b) VALUES ('held')"));
         Proposed before = log.take();
         Future<?> first = clients.submit(() -> single("INSERT INTO t(b) VALUES ('x')"));
@@ -155,9 +155,9 @@ class WriterTurnsTest extends LeaderInTest {
         assertThatThrownBy(second::get).cause().hasMessage("UNIQUE constraint failed: t.b");
     }
 
-    /** Its client does not come again, and would take for true what is lost. */
+    /** The client makes no further call, and would trust an error caused by a row that is never committed. */
     @Test
-    void anErrorThatEndsItsTransactionWaitsToo() throws Exception {
+    void rollbackErrorWaitsForOutcomeOfConflictingRow() throws Exception {
         Future<?> held = clients.submit(() -> single("INSERT INTO t(b) VALUES ('held')"));
         Proposed before = log.take();
         Future<?> first = clients.submit(() -> single("INSERT INTO t(b) VALUES ('x')"));
@@ -174,7 +174,7 @@ class WriterTurnsTest extends LeaderInTest {
     }
 
     @Test
-    void anotherLeadersRoundTakesTheTurn() throws Exception {
+    void otherLeadersGroupAbortsWriteLockHolder() throws Exception {
         Turn mine = turn();
         run(mine, "INSERT INTO t(b) VALUES ('mine')");
         Future<?> running = clients.submit(() -> run(
@@ -189,9 +189,9 @@ class WriterTurnsTest extends LeaderInTest {
         write("INSERT INTO t(b) VALUES ('next')");
     }
 
-    /** It is certain, where others might have to be told that nobody knows. */
+    /** The losing group is certain to have failed, so its clients must get a conflict and not an unknown outcome. */
     @Test
-    void whatCameSecondIsLostAlsoWhereTheFirstCannotBeDone() throws Exception {
+    void losingGroupGetsConflictEvenIfWinningGroupDiverges() throws Exception {
         Future<?> mine = clients.submit(() -> single("INSERT INTO t(b) VALUES ('mine')"));
         log.take();
         SqlRound theirs = others("INSERT INTO t(b) VALUES ('theirs')");
@@ -209,7 +209,7 @@ class WriterTurnsTest extends LeaderInTest {
     }
 
     @Test
-    void whoThinksKeepsNobodyWaitingAndGoesOnWhereNothingChanged() throws Exception {
+    void preemptsIdleTransactionAndReplaysItUnlessItsReadsChanged() throws Exception {
         write("INSERT INTO t VALUES (1, 10), (2, 20)");
         Turn thinker = turn();
         assertThat(run(thinker, "SELECT b FROM t WHERE a = 1")).isEqualTo("10");
@@ -226,9 +226,9 @@ class WriterTurnsTest extends LeaderInTest {
         assertThat(rows("SELECT b FROM t")).containsExactly("22", "30");
     }
 
-    /** Who is done does not wait for the statement of the next one, which has its turn in the same round. */
+    /** A finished transaction does not wait for a slow statement of the next transaction in its commit group. */
     @Test
-    void aRoundLeavesWithoutWhoTakesLong() throws Exception {
+    void proposesGroupWithoutSlowTransaction() throws Exception {
         Future<?> held = clients.submit(() -> single("INSERT INTO t(b) VALUES ('held')"));
         Proposed before = log.take();
         Future<?> quick = clients.submit(() -> single("INSERT INTO t(b) VALUES ('quick')"));
@@ -253,9 +253,11 @@ class WriterTurnsTest extends LeaderInTest {
         requireSameElsewhere();
     }
 
-    /** It has its turn again behind that round, before all others: for that it waited when it began. */
+    /**
+     * The preempted transaction resumes first after that group, because it has already waited for the write lock once.
+     */
     @Test
-    void aRoundLeavesWithoutWhoMayThinkLong() throws Exception {
+    void proposesGroupWithoutTransactionThatHasLongIdleLimit() throws Exception {
         Future<?> held = clients.submit(() -> single("INSERT INTO t(b) VALUES ('held')"));
         Proposed before = log.take();
         Future<?> first = clients.submit(() -> single("INSERT INTO t(b) VALUES ('first')"));
@@ -269,7 +271,7 @@ class WriterTurnsTest extends LeaderInTest {
         commit(before);
         held.get();
         assertThat(thinks.get()).isEqualTo("3");
-        first.cancel(true); // who watches for the round goes
+        first.cancel(true); // removes the waiter that monitors the group's deadline
         limitGroupWait();
         Future<?> next = clients.submit(() -> single("INSERT INTO t(b) VALUES ('next')"));
         Proposed left = log.take();
@@ -280,7 +282,7 @@ class WriterTurnsTest extends LeaderInTest {
         second.get();
         assertThat(goesOn.get()).isEqualTo("3");
         commitNext(() -> transactions.commit(thinker));
-        if (committed.get(committed.size() - 1).transactions().size() == 1) { // the next one came too late for it
+        if (committed.get(committed.size() - 1).transactions().size() == 1) { // the next transaction missed that group
             commit(log.take());
         }
         next.get();
@@ -288,9 +290,9 @@ class WriterTurnsTest extends LeaderInTest {
         requireSameElsewhere();
     }
 
-    /** The writer would stand idle between any two of its statements. */
+    /** The write connection would otherwise be idle between every two of its statements. */
     @Test
-    void whoIsKnownToPauseGivesWayAtOnce() throws Exception {
+    void preemptsKnownSlowClientImmediately() throws Exception {
         write("INSERT INTO t VALUES (1, 10)");
         Future<?> held = clients.submit(() -> single("INSERT INTO t(b) VALUES ('held')"));
         Proposed before = log.take();
@@ -319,9 +321,9 @@ class WriterTurnsTest extends LeaderInTest {
         requireSameElsewhere();
     }
 
-    /** Else it might never come to its end. */
+    /** Otherwise the client's retries might never succeed. */
     @Test
-    void whoMetAConflictMayThinkLongerFromThenOn() throws Exception {
+    void conflictRaisesIdleLimitOfFollowingTransactions() throws Exception {
         ClientPace pace = new ClientPace();
         Turn late = turn();
         late.follow(pace);
@@ -339,7 +341,7 @@ class WriterTurnsTest extends LeaderInTest {
     }
 
     @Test
-    void whoLeavesTheLineHasTheNextOneWatch() throws Exception {
+    void nextWaiterMonitorsLockHolderAfterFirstLeavesQueue() throws Exception {
         Turn forgotten = turn();
         forgotten.mayThink(Turn.THINKING_NANOS_MAX);
         run(forgotten, "INSERT INTO t(b) VALUES ('forgotten')");
@@ -355,14 +357,14 @@ class WriterTurnsTest extends LeaderInTest {
         while (turns.waiting() > 1) {
             Thread.sleep(1);
         }
-        forgotten.thinkingNanosMax = 0; // as if it had thought for long
+        forgotten.thinkingNanosMax = 0; // as if it had been idle for long
         commit(log.take());
         last.get();
         assertThat(rows("SELECT b FROM t")).containsExactly("last");
     }
 
     @Test
-    void anOutcomeMayStayUnknownAndStillCome() throws Exception {
+    void transactionWithUnknownOutcomeMayStillCommit() throws Exception {
         lead(TimeUnit.MILLISECONDS.toNanos(20));
         assertThatThrownBy(() -> single("INSERT INTO t(b) VALUES ('late')")).satisfies(kind(Kind.OUTCOME_UNKNOWN));
         turns.close();
@@ -371,9 +373,9 @@ class WriterTurnsTest extends LeaderInTest {
         assertThatThrownBy(() -> single("INSERT INTO t(b) VALUES (1)")).satisfies(kind(Kind.CONFLICT));
     }
 
-    /** Only what it had read may be lost. */
+    /** A rolled-back transaction cannot have been committed; only its reads are in doubt. */
     @Test
-    void ofWhatWasRolledBackNothingMayBeKept() throws Exception {
+    void rollbackReportsConflictInsteadOfUnknownOutcome() throws Exception {
         lead(TimeUnit.MILLISECONDS.toNanos(200));
         Future<?> held = clients.submit(() -> single("INSERT INTO t(b) VALUES ('held')"));
         Proposed before = log.take();
@@ -392,9 +394,9 @@ class WriterTurnsTest extends LeaderInTest {
         held.cancel(true);
     }
 
-    /** There is nothing left of it, and others may change what it had read. */
+    /** A preempted transaction has nothing to roll back, and it does not matter that its reads have changed. */
     @Test
-    void whoRollsBackWhatWasUndoneWaitsForNobody() throws Exception {
+    void rollbackOfPreemptedTransactionNeedsNoWriteLock() throws Exception {
         write("INSERT INTO t VALUES (1, 10)");
         Turn thinker = turn();
         run(thinker, "UPDATE t SET b = b + 1 WHERE a = 1 RETURNING b");
@@ -409,7 +411,7 @@ class WriterTurnsTest extends LeaderInTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void whoRollsBackHearsWhetherWhatItHadSeenIsLost(boolean lost) throws Exception {
+    void rollbackReportsWhetherDataItReadWasLost(boolean lost) throws Exception {
         Future<?> held = clients.submit(() -> single("INSERT INTO t(b) VALUES ('held')"));
         Proposed before = log.take();
         Future<?> first = clients.submit(() -> single("INSERT INTO t(b) VALUES ('first')"));
@@ -444,7 +446,7 @@ class WriterTurnsTest extends LeaderInTest {
     }
 
     @Test
-    void whoStepsDownKeepsNothingThatDidNotLeave() throws Exception {
+    void stepDownRollsBackUnproposedTransaction() throws Exception {
         Turn open = turn();
         run(open, "INSERT INTO t(b) VALUES ('open')");
         turns.close();
@@ -453,9 +455,11 @@ class WriterTurnsTest extends LeaderInTest {
         assertThat(rows("SELECT * FROM t")).isEmpty();
     }
 
-    /** That may take long, and heartbeats wait for whoever ends a statement. */
+    /**
+     * A rollback may take long, and cancelling a statement must not wait for it, because that would delay heartbeats.
+     */
     @Test
-    void nobodyWaitsForTheLockWhileSomethingIsUndone() throws Exception {
+    void rollbackDoesNotHoldSchedulerLock() throws Exception {
         CountDownLatch undoing = new CountDownLatch(1);
         CountDownLatch goesOn = new CountDownLatch(1);
         Turn left = turn();

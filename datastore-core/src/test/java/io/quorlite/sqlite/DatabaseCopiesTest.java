@@ -19,19 +19,19 @@ class DatabaseCopiesTest {
     @TempDir
     Path directory;
 
-    /** As one in memory that was given no size, it says that nothing is free. */
+    /** A file system without a size, such as an unlimited in-memory one, reports no free space. */
     @Test
     @EnabledOnOs(OS.LINUX)
-    void aFileSystemWithoutASizeTakesCopies() throws IOException {
+    void skipsSpaceCheckOnFileSystemWithoutSize() throws IOException {
         DatabaseCopies.requireRoom(1 << 20, Path.of("/proc"));
 
         assertThatThrownBy(() -> DatabaseCopies.requireRoom(Long.MAX_VALUE / 2, directory))
                 .isInstanceOf(StorageException.class);
     }
 
-    /** As a node does that stops while it makes a backup. */
+    /** This happens if a node stops while it is making a backup. */
     @Test
-    void anInterruptEndsTheWorkOnACopy() throws Exception {
+    void interruptAbortsVacuumOfCopy() throws Exception {
         try (Connection copy = DriverManager.getConnection("jdbc:sqlite:" + directory.resolve("copy"))) {
             try (Statement statement = copy.createStatement()) {
                 statement.executeUpdate("CREATE TABLE number (n INTEGER PRIMARY KEY)");
@@ -55,7 +55,7 @@ class DatabaseCopiesTest {
     }
 
     @Test
-    void freePagesNeedNoRoom() throws Exception {
+    void sizeEstimateExcludesFreePages() throws Exception {
         try (Connection copy = DriverManager.getConnection("jdbc:sqlite:" + directory.resolve("copy"))) {
             try (Statement statement = copy.createStatement()) {
                 statement.executeUpdate("CREATE TABLE kept (value BLOB)");

@@ -13,9 +13,9 @@ class DatabaseFilesTest {
     @TempDir
     Path directory;
 
-    /** An operator may mount the database's directory apart; copies come in beside it. */
+    /** An operator may mount the database directory separately from the staging directory. */
     @Test
-    void aCopyOnAnotherFileSystemTakesTheDatabasesPlaceToo() throws IOException {
+    void replacesDatabaseWithCopyFromAnotherFileSystem() throws IOException {
         Path memory = Path.of("/dev/shm");
         assumeTrue(Files.isWritable(memory) && !Files.getFileStore(memory).equals(Files.getFileStore(directory)));
         Path file = Files.writeString(directory.resolve("file.db"), "old");
@@ -35,7 +35,7 @@ class DatabaseFilesTest {
     }
 
     @Test
-    void halfACopyFromThereIsGoneAtTheNextStart() throws IOException {
+    void partialCopyIsDeletedAtNextStart() throws IOException {
         Path file = Files.writeString(directory.resolve("file.db"), "old");
         Files.writeString(directory.resolve("file.db.coming"), "ne");
 

@@ -11,9 +11,9 @@ import java.sql.Statement;
 import org.junit.jupiter.api.Test;
 
 class FullDatabaseTest {
-    /** As on a full disk SQLite says of a database that may not have more pages. */
+    /** SQLite reports the same error for its page limit as for a full disk. */
     @Test
-    void anErrorOfSqliteThatCameOfAFullDiskIsKnownForOne() throws Exception {
+    void recognizesSqliteFullErrorAsDiskFull() throws Exception {
         try (Connection connection = DriverManager.getConnection("jdbc:sqlite::memory:");
                 Statement statement = connection.createStatement()) {
             statement.executeUpdate("CREATE TABLE t (x)");

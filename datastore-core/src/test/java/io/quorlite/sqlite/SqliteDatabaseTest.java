@@ -16,7 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What any state machine gets from this package, tried with one that remembers a number. */
+/** Tests this package's features with a minimal state machine that stores one number. */
 class SqliteDatabaseTest {
     @TempDir
     Path directory;
@@ -25,7 +25,7 @@ class SqliteDatabaseTest {
     private final List<Throwable> fatal = Collections.synchronizedList(new ArrayList<>());
 
     @Test
-    void aStateMachineIsReadCheckpointedAndCopied() throws Exception {
+    void readsCheckpointsCopiesAndReplacesDatabase() throws Exception {
         Path file = directory.resolve("number.db");
         Path copy = directory.resolve("copy");
         try (SqliteDatabase<Reader> database = SqliteDatabase.open(file, new Number(), 2);
@@ -56,7 +56,7 @@ class SqliteDatabaseTest {
     }
 
     @Test
-    void aNewDatabaseCanGivePagesBackAndAnUnfinishedOneIsMadeAgain() throws Exception {
+    void retriesFailedCreationAndEnablesIncrementalVacuum() throws Exception {
         Path file = directory.resolve("number.db");
         Number failing = new Number() {
             @Override
@@ -77,7 +77,7 @@ class SqliteDatabaseTest {
     }
 
     @Test
-    void aStoppedOneAnswersThoughTheLastWhoAskedWasKilled() throws Exception {
+    void readsStoppedDatabaseDespiteLeftoverTemporaryFiles() throws Exception {
         Path file = directory.resolve("number.db");
         try (SqliteDatabase<Reader> database = SqliteDatabase.open(file, new Number(), 1)) {
             write(database, 5);

@@ -11,8 +11,9 @@ import java.util.Properties;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a connection's transactions begin, by {@code setClientInfo()} or the URL: {@code readLevel} is {@code linearizable}, {@code session}
- * or {@code stale}; {@code transactionMode} is {@code deferred} or {@code immediate}.
+ * The client info properties that control how a connection's transactions begin, set by {@code setClientInfo()} or the
+ * URL. {@code readLevel} is {@code linearizable}, {@code session} or {@code stale}; {@code transactionMode} is
+ * {@code deferred} or {@code immediate}.
  */
 final class ClientInfo {
     static final String READ_LEVEL = "readLevel";
@@ -25,9 +26,9 @@ final class ClientInfo {
     }
 
     /**
-     * A transaction with one of the two changed.
+     * Returns {@code next} with one property changed. A null or empty value selects the default.
      *
-     * @throws IllegalArgumentException for another name or value
+     * @throws IllegalArgumentException if the name or value is unknown
      */
     static Transaction with(Transaction next, String name, @Nullable String value) {
         String word = value == null ? "" : value.toLowerCase(Locale.ROOT);

@@ -5,7 +5,10 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** JDBC's types for what tables declare. SQLite stores what it is given; the declaration says what was meant. */
+/**
+ * Maps declared SQLite column types to JDBC types. SQLite does not enforce a declared type, but it shows what the
+ * schema intends.
+ */
 final class ColumnTypes {
     private static final Map<String, Integer> BY_NAME = Map.ofEntries(
             Map.entry("BOOLEAN", Types.BOOLEAN),
@@ -35,7 +38,10 @@ final class ColumnTypes {
 
     private ColumnTypes() {}
 
-    /** The name without length, in upper case; for an expression, what its value is stored as. Never empty. */
+    /**
+     * Returns the declared type name in upper case, without its length. If no type is declared, derives the name from
+     * the value. Never empty.
+     */
     static String name(@Nullable String declared, @Nullable Object value) {
         if (declared != null && !declared.isBlank()) {
             int length = declared.indexOf('(');
@@ -54,7 +60,7 @@ final class ColumnTypes {
         return value instanceof byte[] ? "BLOB" : "NUMERIC";
     }
 
-    /** Of {@link Types}, for a name; one that nobody knows goes by SQLite's rules for affinity. */
+    /** Returns the {@link Types} constant for a type name. An unknown name is mapped by SQLite's affinity rules. */
     static int type(String name) {
         Integer known = BY_NAME.get(name);
         if (known != null) {
@@ -69,7 +75,7 @@ final class ColumnTypes {
         };
     }
 
-    /** What SQLite makes of a declared type. */
+    /** SQLite's type affinities. */
     enum Affinity {
         INTEGER,
         TEXT,
@@ -92,7 +98,10 @@ final class ColumnTypes {
         return real ? Affinity.REAL : Affinity.NUMERIC;
     }
 
-    /** The number in a declaration's brackets: 0 is the length or precision, 1 the scale; 0 where there is none. */
+    /**
+     * Returns an argument of a declared type such as {@code DECIMAL(10,2)}, or 0 if it is absent. Index 0 is the length
+     * or precision, and 1 is the scale.
+     */
     static int argument(@Nullable String declared, int index) {
         int open = declared == null ? -1 : declared.indexOf('(');
         int close = declared == null ? -1 : declared.indexOf(')', open + 1);

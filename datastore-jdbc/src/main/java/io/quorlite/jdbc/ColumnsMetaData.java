@@ -8,12 +8,19 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** What is known of a result's columns. Expressions have no type of their own: that of the row's value stands for it. */
+/**
+ * The metadata of a result's columns. An expression has no declared type, so the type of its value in the current row
+ * is reported.
+ */
 final class ColumnsMetaData implements ResultSetMetaData {
     private final List<Column> columns;
     private final Supplier<@Nullable Object[]> row;
 
-    /** The row may have no values. */
+    /**
+     * Creates the metadata.
+     *
+     * @param row supplies the current row, or an empty array if there is none
+     */
     ColumnsMetaData(List<Column> columns, Supplier<@Nullable Object[]> row) {
         this.columns = columns;
         this.row = row;
@@ -75,7 +82,7 @@ final class ColumnsMetaData implements ResultSetMetaData {
         return ColumnTypes.type(getColumnTypeName(number));
     }
 
-    /** Of what {@code getObject()} gives for the row. */
+    /** Returns the class of the value that {@code getObject()} returns for the current row. */
     @Override
     public String getColumnClassName(int number) throws SQLException {
         column(number);

@@ -7,10 +7,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The names of a table's constraints, which SQLite knows from the table's text alone.
+ * The names of a table's constraints, parsed from its {@code CREATE TABLE} statement because SQLite stores them nowhere
+ * else.
  *
- * @param primaryKey null where it has no name
- * @param foreignKeys by the number that {@code pragma_foreign_key_list} gives them, which is from the last to the first
+ * @param primaryKey the primary key's name; null if it is unnamed
+ * @param foreignKeys the foreign keys' names, indexed by their id in {@code pragma_foreign_key_list}, which is reverse
+ *     declaration order
  */
 record ConstraintNames(@Nullable String primaryKey, List<@Nullable String> foreignKeys) {
     static ConstraintNames of(String createTable) {

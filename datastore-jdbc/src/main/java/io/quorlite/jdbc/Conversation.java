@@ -17,22 +17,25 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A session under JDBC's rules for transactions. Without auto-commit one begins with the first statement. One that ended by a
- * failure has to be rolled back by the program before it goes on: otherwise the rest of its statements would be kept without
- * the first. Threads that share a connection wait for each other; {@link #cancel} and {@link #close} do not.
+ * JDBC's transaction rules on top of a session. Without auto-commit, the first statement begins a transaction. If a
+ * failure aborts a transaction, the application must roll back before it continues; otherwise the remaining statements
+ * would be committed without the earlier ones. Threads that share a connection block each other, except in
+ * {@link #cancel} and {@link #close}.
  */
 final class Conversation {
     private final Session session;
     private Transaction next;
     private boolean autoCommit = true;
-    /** Whether statements count on an open transaction. */
+    /** Whether the application expects a transaction to be open. */
     private boolean begun;
-    /** Why it ended without the program; until that ends it, too. */
+    /**
+     * The failure that aborted the transaction, kept until the application ends the transaction too; otherwise null.
+     */
     private @Nullable SessionException lost;
 
-    /** Transactions that the program has ended. */
+    /** The number of transactions that the application has ended. */
     private long ended;
-    /** Savepoints of the one that it is in. */
+    /** The number of savepoints created in the current transaction. */
     private int savepoints;
 
     /** The failure that closed the connection; null if no call has failed that way. */
@@ -47,9 +50,10 @@ final class Conversation {
     }
 
     /**
-     * Runs a text for a statement, which alone can cancel it.
+     * Executes an SQL string.
      *
-     * @param rowids whether those of inserted rows are wanted
+     * @param statement the JDBC statement, which is the only one that can cancel this execution
+     * @param rowids whether to return the rowids of inserted rows
      */
     synchronized Results execute(
             Object statement,
@@ -79,10 +83,13 @@ final class Conversation {
         });
     }
 
-    /** Whether a statement did nothing but end the transaction that is over already. */
+    /**
+     * Handles a transaction control statement after the transaction was aborted. Returns true if it was a rollback,
+     * which is then complete.
+     */
     private boolean endsLost(SqlText text) throws SQLException {
         if (text.commits()) {
-            commit(); // which fails, as it has to
+            commit(); // throws the failure that aborted the transaction
         }
         if (autoCommit && text.verb().equals("BEGIN")) {
             lost = null;
@@ -94,7 +101,7 @@ final class Conversation {
         return rollsBack;
     }
 
-    /** Whether the program means to be in a transaction behind a text. */
+    /** Returns whether the application expects a transaction to be open after these statements. */
     private static boolean isOpenAfter(List<SqlText> texts, boolean open) {
         boolean after = open || texts.size() == 1 && texts.get(0).verb().equals("SAVEPOINT");
         for (SqlText text : texts) {
@@ -103,7 +110,10 @@ final class Conversation {
         return after;
     }
 
-    /** What is between two settings runs together, and takes effect together. */
+    /**
+     * Executes an SQL string that contains {@code PRAGMA foreign_keys}. The driver handles each such pragma, and sends
+     * the statements between two of them as one atomic request.
+     */
     private Results inParts(String sql, List<@Nullable Object[]> parameters, int pageRows, int timeoutMillis)
             throws SessionException {
         List<Result> results = new ArrayList<>();
@@ -116,7 +126,7 @@ final class Conversation {
             }
             results.addAll(part(part, parameters, pageRows, timeoutMillis));
             part.clear();
-            if (pragma.wanted() != null && !session.inTransaction()) { // within one SQLite ignores it, too
+            if (pragma.wanted() != null && !session.inTransaction()) { // SQLite also ignores it inside a transaction
                 next = next.foreignKeys(pragma.wanted());
             }
             results.add(pragma.answer(next.foreignKeys()));
@@ -211,7 +221,8 @@ final class Conversation {
             return failure;
         }
         SessionException reported = failure;
-        if (failure.is(Condition.CONFLICT) || failure.is(Condition.CANCELLED)) { // both promise a usable connection
+        if (failure.is(Condition.CONFLICT) || failure.is(Condition.CANCELLED)) {
+            // both states imply a usable connection
             reported = connectionLost();
             reported.initCause(failure);
         } else if (!failure.sqlState().startsWith("08")) {
@@ -234,12 +245,15 @@ final class Conversation {
         savepoints = 0;
     }
 
-    /** Tells this transaction from those before. */
+    /** Returns a number that identifies the current transaction on this connection. */
     synchronized long transaction() {
         return ended;
     }
 
-    /** A savepoint's number in its transaction: small, so that the database sees the same few texts again. */
+    /**
+     * Returns the next savepoint number. Numbers restart in each transaction, so that the database can reuse its
+     * prepared statements.
+     */
     synchronized int nextSavepoint() {
         return ++savepoints;
     }
@@ -248,7 +262,7 @@ final class Conversation {
         return autoCommit;
     }
 
-    /** Turned on in a transaction, it commits that. */
+    /** Sets the auto-commit mode. Enabling it commits the open transaction. */
     synchronized void autoCommit(boolean on) throws SQLException {
         open();
         if (on && !autoCommit && (lost != null || session.inTransaction())) {
@@ -257,7 +271,7 @@ final class Conversation {
         autoCommit = on;
     }
 
-    /** How the next transaction begins. */
+    /** Returns the settings of the next transaction. */
     synchronized Transaction next() {
         return next;
     }
@@ -334,7 +348,11 @@ final class Conversation {
         return call(statement, begun, call);
     }
 
-    /** @param goesOn whether a transaction that is open now, or begins with it, is meant to be open after it */
+    /**
+     * Runs a call on the session, and records whether its failure aborted the transaction.
+     *
+     * @param goesOn whether the application expects a transaction to be open after the call
+     */
     private <T> T call(Object statement, boolean goesOn, Call<T> call) throws SQLException {
         open();
         running = statement;

@@ -1,8 +1,8 @@
 package io.quorlite.jdbc;
 
-/** The driver's version, from its jar. */
+/** The driver's version, read from its JAR manifest. */
 final class DriverVersion {
-    /** 0.0 where the classes are not in a jar. */
+    /** The version string, or "0.0" if the classes are not loaded from a JAR. */
     static final String TEXT;
 
     static final int MAJOR;

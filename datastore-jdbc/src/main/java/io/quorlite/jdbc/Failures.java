@@ -12,7 +12,10 @@ import java.sql.SQLTimeoutException;
 import java.sql.SQLTransactionRollbackException;
 import java.sql.SQLTransientConnectionException;
 
-/** What a database said, as the exceptions and SQLStates that Spring, Hibernate, jOOQ and pools go by. */
+/**
+ * Converts session errors to the {@code SQLException} subclasses and SQLStates that Spring, Hibernate, jOOQ and
+ * connection pools rely on.
+ */
 final class Failures {
     private Failures() {}
 
@@ -43,7 +46,7 @@ final class Failures {
         return of(new SessionException(condition, message));
     }
 
-    /** What JDBC has and this driver has not. */
+    /** Returns the exception for a JDBC feature that this driver does not support. */
     static SQLException unsupported(String what) {
         return of(Condition.REFUSED, what);
     }

@@ -30,12 +30,12 @@ import java.util.Map;
 import java.util.TimeZone;
 import org.jspecify.annotations.Nullable;
 
-/** A column's value as whatever Java type is asked for. */
+/** The {@code ResultSet} getters by column index, which convert a value to the requested Java type. */
 interface Getters extends ResultSet {
-    /** The value in one of SQLite's storage classes. */
+    /** Returns the column's raw value, in one of SQLite's storage classes. */
     @Nullable Object value(int column) throws SQLException;
 
-    /** A value that a text or number does not stand for. */
+    /** Returns the exception for a value that cannot be converted to {@code type}. */
     static SQLException notA(String type, @Nullable Object value) {
         String text = String.valueOf(Storage.toText(value));
         String shown = text.length() > 40 ? text.substring(0, 40) + "…" : text;
@@ -152,7 +152,7 @@ interface Getters extends ResultSet {
 
     @Override
     default @Nullable Object getObject(int column, @Nullable Map<String, Class<?>> types) throws SQLException {
-        return getObject(column); // there are no types to map
+        return getObject(column); // SQLite has no user-defined types to map
     }
 
     @Override

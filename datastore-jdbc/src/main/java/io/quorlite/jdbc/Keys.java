@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * The columns that {@code getGeneratedKeys()} is to give. They come with {@code RETURNING}, so that any default can be had, and
- * of each row. Without names it is SQLite's rowid.
+ * The columns that {@code getGeneratedKeys()} should return. Named columns are fetched with {@code RETURNING}, which
+ * works for any default value and for every row. Without names, the key is SQLite's rowid.
  *
- * @param wanted whether there are to be any
+ * @param wanted whether the application requested generated keys
  */
 record Keys(List<String> columns, boolean wanted) {
     static final Keys NONE = new Keys(List.of(), false);
@@ -19,12 +19,16 @@ record Keys(List<String> columns, boolean wanted) {
         return new Keys(List.of(columns), true);
     }
 
-    /** @param flag one of JDBC's two */
+    /**
+     * Returns the keys for a JDBC flag.
+     *
+     * @param flag {@code RETURN_GENERATED_KEYS} or {@code NO_GENERATED_KEYS}
+     */
     static Keys of(int flag) {
         return flag == Statement.RETURN_GENERATED_KEYS ? ROWIDS : NONE;
     }
 
-    /** Whether {@link #in} asks for them. */
+    /** Returns whether {@link #in} appends a {@code RETURNING} clause to {@code sql}. */
     boolean returned(String sql) {
         if (columns.isEmpty()) {
             return false;
@@ -35,7 +39,7 @@ record Keys(List<String> columns, boolean wanted) {
                 && !statements.get(0).returning();
     }
 
-    /** The text that gives them, too. */
+    /** Returns {@code sql} with a {@code RETURNING} clause for the key columns, if one applies. */
     String in(String sql) {
         return returned(sql)
                 ? SqlText.split(sql).get(0).sql()
@@ -43,7 +47,7 @@ record Keys(List<String> columns, boolean wanted) {
                 : sql;
     }
 
-    /** A name as SQLite reads it back. */
+    /** Quotes an SQL identifier. */
     static String quoted(String name) {
         return '"' + name.replace("\"", "\"\"") + '"';
     }

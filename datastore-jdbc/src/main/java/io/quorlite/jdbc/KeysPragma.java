@@ -12,17 +12,17 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code PRAGMA foreign_keys}, which concerns a connection and not the database: dumps begin with it, and so does whoever builds a
- * table anew.
+ * A parsed {@code PRAGMA foreign_keys}. The driver handles it, because it is a setting of the connection rather than
+ * the database. Dumps and migrations that rebuild a table begin with it.
  *
- * @param wanted what it sets; null where it only asks
+ * @param wanted the value to set; null if the pragma only queries the setting
  */
 record KeysPragma(@Nullable Boolean wanted) {
     private static final String NAME = "foreign_keys";
     private static final int TOKENS_MAX = 6; // PRAGMA main.foreign_keys = ON
     private static final Set<String> ON = Set.of("on", "yes", "true");
 
-    /** Whether one of a text's statements may be one. */
+    /** Returns whether any of the statements may be this pragma. */
     static boolean isIn(List<SqlText> texts) {
         for (SqlText text : texts) {
             if (text.verb().equals("PRAGMA")
@@ -33,7 +33,7 @@ record KeysPragma(@Nullable Boolean wanted) {
         return false;
     }
 
-    /** Null where a statement is another. */
+    /** Parses a statement, or returns null if it is not this pragma. */
     static @Nullable KeysPragma of(SqlText text) {
         List<String> tokens = SqlTokens.first(text.sql(), TOKENS_MAX);
         int name = tokens.size() > 2 && tokens.get(2).equals(".") ? 3 : 1;
@@ -50,7 +50,7 @@ record KeysPragma(@Nullable Boolean wanted) {
         return ON.contains(value) || value.matches("0*[1-9]\\d*");
     }
 
-    /** What SQLite answers. */
+    /** Returns the result that SQLite would give, if {@code now} is the current setting. */
     Result answer(boolean now) {
         if (wanted != null) {
             return new Result(null, 0, null);

@@ -7,7 +7,7 @@ import java.sql.Blob;
 import java.sql.SQLException;
 import java.util.Arrays;
 
-/** Bytes that were read already. */
+/** A read-only {@code Blob} held in memory. */
 final class MemoryBlob implements Blob {
     private byte[] bytes;
 

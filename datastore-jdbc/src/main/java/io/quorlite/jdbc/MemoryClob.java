@@ -11,7 +11,7 @@ import java.sql.Clob;
 import java.sql.NClob;
 import java.sql.SQLException;
 
-/** A text that was read already. */
+/** A read-only {@code Clob} held in memory. */
 final class MemoryClob implements NClob {
     private String text;
 

@@ -6,7 +6,10 @@ import java.sql.Savepoint;
 import java.sql.Statement;
 import org.jspecify.annotations.Nullable;
 
-/** A savepoint of SQLite's. Names may repeat, so it goes by its number, which is its transaction's. */
+/**
+ * A JDBC savepoint. JDBC names may repeat, so the SQL name is derived from a number that is unique within the
+ * transaction.
+ */
 final class NamedSavepoint implements Savepoint {
     private final int number;
     private final long transaction;
@@ -18,7 +21,7 @@ final class NamedSavepoint implements Savepoint {
         this.name = name;
     }
 
-    /** Sets one here. */
+    /** Creates a savepoint in the connection's current transaction. */
     static NamedSavepoint set(SessionConnection connection, @Nullable String name) throws SQLException {
         if (connection.getAutoCommit()) {
             throw Failures.of(Condition.OTHER, "a savepoint needs a transaction; call setAutoCommit(false) first");

@@ -4,7 +4,7 @@ import java.sql.DatabaseMetaData;
 import java.sql.ResultSet;
 import org.jspecify.annotations.Nullable;
 
-/** What other databases have and SQLite has not: empty results. */
+/** The {@code DatabaseMetaData} methods for features that SQLite lacks. They all return empty results. */
 interface NothingThere extends DatabaseMetaData {
     @Override
     default ResultSet getSchemas() {

@@ -25,7 +25,10 @@ import java.util.UUID;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The classes that {@code getObject(column, class)} knows. Null is null, and what is no number is not made one. */
+/**
+ * The conversions for {@code getObject(column, class)}. SQL NULL becomes null, and a non-numeric value is rejected
+ * instead of being read as 0.
+ */
 final class ObjectTypes {
     private interface Conversion {
         @Nullable Object of(Object value) throws SQLException;
@@ -81,7 +84,7 @@ final class ObjectTypes {
         return value instanceof Number number ? number : decimal(value);
     }
 
-    /** A number without its fraction, where it fits. */
+    /** Truncates a value to an integer, and checks that it is within the range. */
     private static long whole(Object value, long least, long most) {
         if (value instanceof Long number && number >= least && number <= most) {
             return number;

@@ -12,23 +12,27 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Rows as they come from the database, read once from the first to the last. {@link Getters} turns their values into Java's. */
+/** A forward-only result set that fetches its rows page by page. {@link Getters} converts the values to Java types. */
 final class PagedResultSet implements Getters, ByLabel, ReadOnlyRows {
     private final @Nullable SessionStatement statement;
     private final List<Column> columns;
     private final RowCursor rows;
-    private @Nullable Map<String, Integer> numbers; // by label in lower case, made when asked for
+    private @Nullable Map<String, Integer> numbers; // column indexes by lower-case label; built lazily
     private @Nullable Object last;
     private boolean closed;
 
-    /** The statement is null where the rows are the driver's own, as of {@code DatabaseMetaData}. */
+    /**
+     * Creates a result set.
+     *
+     * @param statement null for rows that the driver generates, such as those of {@code DatabaseMetaData}
+     */
     PagedResultSet(@Nullable SessionStatement statement, List<Column> columns, RowCursor rows) {
         this.statement = statement;
         this.columns = columns;
         this.rows = rows;
     }
 
-    /** What {@code getObject()} gives: integers are {@link Integer} as long as they fit. */
+    /** Converts a raw value for {@code getObject()}. An integer becomes an {@link Integer} if it fits. */
     static @Nullable Object object(@Nullable Object value) {
         if (value instanceof Long number && number.intValue() == number) {
             return number.intValue();

@@ -4,7 +4,10 @@ import java.sql.ParameterMetaData;
 import java.sql.SQLException;
 import java.sql.Types;
 
-/** Parameters have no types of their own: each takes any value. The database is asked only for how many there are. */
+/**
+ * The metadata of a statement's parameters. SQLite's parameters are untyped, so only their count is fetched from the
+ * database.
+ */
 final class ParametersMetaData implements ParameterMetaData {
     interface Count {
         int get() throws SQLException;

@@ -3,7 +3,7 @@ package io.quorlite.jdbc;
 import java.sql.SQLDataException;
 import java.sql.SQLException;
 
-/** JDBC counts bytes and characters from 1. */
+/** Converts JDBC's 1-based LOB positions to offsets. */
 final class Positions {
     private Positions() {}
 

@@ -14,14 +14,15 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connections to one replicated SQLite database. Each call opens one; a pool in front of it saves little where the node runs in
- * this process.
+ * A {@code DataSource} for one replicated SQLite database. Each {@code getConnection()} opens a new connection. A
+ * connection pool gains little if the node runs in this process. Thread-safe.
  */
 public final class QuorliteDataSource implements DataSource {
     private final SessionSource database;
     private final Transaction transactions;
     private volatile int loginTimeoutSeconds;
 
+    /** Creates a data source with deferred transactions and linearizable reads. */
     public QuorliteDataSource(SessionSource database) {
         this(database, Transaction.DEFERRED);
     }
@@ -31,12 +32,15 @@ public final class QuorliteDataSource implements DataSource {
         this.transactions = transactions;
     }
 
-    /** The same database, whose connections read as said. */
+    /** Returns a data source for the same database whose connections read at the given consistency level. */
     public QuorliteDataSource reading(ReadLevel level) {
         return with(transactions.reads(level));
     }
 
-    /** The same database, whose transactions take the writer when they begin: they wait for their turn, and meet no conflict later. */
+    /**
+     * Returns a data source for the same database whose transactions acquire the write lock when they begin, like
+     * {@code BEGIN IMMEDIATE}. They wait for other writers up front instead of conflicting with them later.
+     */
     public QuorliteDataSource immediate() {
         return with(transactions.immediate(true));
     }
@@ -54,6 +58,7 @@ public final class QuorliteDataSource implements DataSource {
         }
     }
 
+    /** Opens a connection. Per-connection credentials are not supported, so {@code user} must be null or empty. */
     @Override
     public Connection getConnection(@Nullable String user, @Nullable String password) throws SQLException {
         if (user != null && !user.isEmpty()) {
@@ -70,7 +75,10 @@ public final class QuorliteDataSource implements DataSource {
     @Override
     public void setLogWriter(@Nullable PrintWriter out) {}
 
-    /** Kept for pools, which wait as long when they close; a session opens at once or says why not. */
+    /**
+     * Returns the login timeout in seconds. The driver does not use it; it is stored for connection pools, which wait
+     * this long when they shut down.
+     */
     @Override
     public int getLoginTimeout() {
         return loginTimeoutSeconds;

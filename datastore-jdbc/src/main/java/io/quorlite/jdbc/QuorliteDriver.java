@@ -20,8 +20,9 @@ import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens what a {@link DatabaseUrl} names, with the help of whatever {@link SessionProvider} is on the class path: this module
- * has none of its own.
+ * The JDBC driver for {@code jdbc:quorlite:} URLs; see {@link DatabaseUrl} for their syntax. It needs a
+ * {@link SessionProvider} on the class path, from the embedded datastore or the network client, because this module
+ * contains none. Thread-safe.
  */
 public final class QuorliteDriver implements Driver {
     static {
@@ -42,7 +43,7 @@ public final class QuorliteDriver implements Driver {
         return acceptsURL(url) ? open(url, properties).getConnection() : null;
     }
 
-    /** The database that a URL names. */
+    /** Returns a data source for the database that a URL names. */
     private static QuorliteDataSource open(String url, @Nullable Properties properties) throws SQLException {
         Map<String, String> options = new HashMap<>();
         if (properties != null) {
@@ -94,7 +95,7 @@ public final class QuorliteDriver implements Driver {
         return DriverVersion.MINOR;
     }
 
-    /** Calls and escapes that SQLite has no use for are missing. */
+    /** Returns false: the driver supports neither callable statements nor JDBC escape syntax. */
     @Override
     public boolean jdbcCompliant() {
         return false;

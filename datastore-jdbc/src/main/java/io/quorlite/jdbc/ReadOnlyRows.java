@@ -18,7 +18,10 @@ import java.sql.SQLXML;
 import java.sql.Time;
 import java.sql.Timestamp;
 
-/** What a result that is read from front to end does not do. */
+/**
+ * The {@code ResultSet} methods for scrolling and updating, which all throw because results are forward-only and
+ * read-only.
+ */
 interface ReadOnlyRows extends ResultSet {
     private static SQLException forwardOnly() {
         return new SQLFeatureNotSupportedException(

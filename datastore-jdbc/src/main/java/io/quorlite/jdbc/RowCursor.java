@@ -7,7 +7,7 @@ import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the rows of one or more results as one, page by page. */
+/** A cursor over the concatenated rows of one or more results, fetched page by page. */
 final class RowCursor {
     private static final @Nullable Object[] NO_ROW = {};
     private static final Page NO_PAGE = new Page(List.of(), Page.END);
@@ -18,17 +18,17 @@ final class RowCursor {
     private final long limit;
     private int pageRows;
     private Page page = NO_PAGE;
-    private int next; // in the page
+    private int next; // index within the page
     private @Nullable Object[] row = NO_ROW;
-    private long number; // of all rows, from 1
+    private long number; // 1-based number of the current row
     private boolean finished;
 
     /**
-     * Begins before the first row.
+     * Creates a cursor that is positioned before the first row.
      *
-     * @param conversation where further pages come from; null where there are none
-     * @param owner who may cancel fetching them
-     * @param limit how many rows are wanted; 0 is all
+     * @param conversation fetches further pages; null if there are none
+     * @param owner the statement that may cancel a fetch
+     * @param limit the maximum number of rows; 0 for no limit
      */
     RowCursor(@Nullable Conversation conversation, Object owner, List<Rows> results, int pageRows, long limit) {
         this.conversation = conversation;
@@ -38,7 +38,7 @@ final class RowCursor {
         this.limit = limit == 0 ? Long.MAX_VALUE : limit;
     }
 
-    /** Goes to the next row, which there may not be. */
+    /** Advances to the next row. Returns false if there is none. */
     boolean next() throws SQLException {
         finished = finished || number >= limit || !another();
         if (finished) {
@@ -50,7 +50,7 @@ final class RowCursor {
         return true;
     }
 
-    /** Whether there is a row behind the one it is on, which may have to be fetched for that. */
+    /** Returns whether another row follows the current one, fetching the next page if necessary. */
     boolean another() throws SQLException {
         while (next >= page.rows().size()) {
             if (!page.last() && conversation != null) {
@@ -65,12 +65,12 @@ final class RowCursor {
         return true;
     }
 
-    /** The row it is on; without values where it is on none. */
+    /** Returns the current row, or an empty array if the cursor is not on a row. */
     @Nullable Object[] row() {
         return row;
     }
 
-    /** The number of the row it is on; 0 where it is on none. */
+    /** Returns the 1-based number of the current row, or 0 if the cursor is not on a row. */
     long number() {
         return finished ? 0 : number;
     }

@@ -11,13 +11,13 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a database has: each call is one query over SQLite's schema table and pragma functions. There are no catalogs and
- * schemas, so these arguments are ignored.
+ * The {@code DatabaseMetaData} of a connection. Each schema lookup is one query over SQLite's schema table and pragma
+ * functions. SQLite has no catalogs or schemas, so those arguments are ignored.
  */
 final class SchemaMetaData implements SqliteAbilities, SqliteNames, NothingThere {
     private static final int NO_LIMIT = 2_000_000_000;
 
-    /** Tables and views with their type in JDBC's words. */
+    /** A subquery that lists tables and views with their JDBC table type. */
     private static final String TABLES =
             "(SELECT name, sql, CASE WHEN type = 'view' THEN 'VIEW' WHEN name LIKE 'sqlite\\_%' ESCAPE '\\' THEN"
                     + " 'SYSTEM TABLE' ELSE 'TABLE' END AS type FROM sqlite_schema WHERE type IN ('table', 'view') UNION"
@@ -33,7 +33,7 @@ final class SchemaMetaData implements SqliteAbilities, SqliteNames, NothingThere
         @Nullable Object @Nullable [] of(ResultSet found) throws SQLException;
     }
 
-    /** Runs a query and makes a row of each that it finds; null leaves one out. */
+    /** Runs a query and maps each of its rows with {@code row}. A row that is mapped to null is omitted. */
     private ResultSet query(SchemaColumns columns, Row row, String sql, @Nullable Object... parameters)
             throws SQLException {
         List<@Nullable Object[]> rows = new ArrayList<>();
@@ -93,7 +93,7 @@ final class SchemaMetaData implements SqliteAbilities, SqliteNames, NothingThere
 
     private static @Nullable Object[] column(ResultSet found) throws SQLException {
         String declared = found.getString(3);
-        // a column without a type takes anything; tools want a name for that
+        // An untyped column accepts any value, but tools need a type name.
         String type = declared == null || declared.isBlank() ? "TEXT" : ColumnTypes.name(declared, null);
         int size = ColumnTypes.argument(declared, 0);
         boolean notNull = found.getBoolean(4);
@@ -218,7 +218,7 @@ final class SchemaMetaData implements SqliteAbilities, SqliteNames, NothingThere
                     null,
                     number(importedKeyNotDeferrable)
                 },
-                // a reference without columns is to the other's primary key
+                // A foreign key without a column list refers to the parent's primary key.
                 "SELECT f.\"table\", coalesce(f.\"to\", (SELECT name FROM pragma_table_xinfo(f.\"table\") WHERE pk ="
                         + " f.seq + 1)), t.name, f.\"from\", f.seq + 1,"
                         + " f.on_update,"

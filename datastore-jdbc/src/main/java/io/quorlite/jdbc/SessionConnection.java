@@ -22,7 +22,7 @@ import java.util.Properties;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** JDBC's face of a {@link Conversation}. */
+/** The JDBC {@code Connection}, which delegates transaction handling to a {@link Conversation}. */
 final class SessionConnection implements Connection {
     private final Conversation conversation;
     private final String url;
@@ -188,7 +188,10 @@ final class SessionConnection implements Connection {
         return TRANSACTION_SERIALIZABLE;
     }
 
-    /** Each level is served by the strictest; {@link ReadLevel} says what reads outside of writing transactions may miss. */
+    /**
+     * Accepts any standard level, but transactions are always serializable. The {@link ReadLevel} controls how stale
+     * reads outside write transactions may be.
+     */
     @Override
     public void setTransactionIsolation(int level) throws SQLException {
         conversation.open();
@@ -236,7 +239,10 @@ final class SessionConnection implements Connection {
         return networkTimeoutMillis;
     }
 
-    /** Statements that take longer are ended by the database, too, which keeps the connection. */
+    /**
+     * Sets the network timeout. It also serves as a statement timeout, so the database cancels a slow statement and the
+     * connection stays open.
+     */
     @Override
     public void setNetworkTimeout(@Nullable Executor executor, int millis) throws SQLException {
         conversation.open();
@@ -277,7 +283,7 @@ final class SessionConnection implements Connection {
         closedAtCommit(holdability);
     }
 
-    /** There are no catalogs; a name is ignored, as JDBC asks. */
+    /** Does nothing, as JDBC specifies for a database without catalogs. */
     @Override
     public void setCatalog(@Nullable String catalog) {}
 
@@ -344,7 +350,7 @@ final class SessionConnection implements Connection {
         throw Failures.unsupported("SQLite has no structures");
     }
 
-    /** Gives the {@link io.quorlite.jdbc.session.Session}, too. */
+    /** Unwraps this connection or its {@link io.quorlite.jdbc.session.Session}. */
     @Override
     public <T> T unwrap(Class<T> type) throws SQLException {
         return Wrapped.unwrap(type.isInstance(this) ? this : conversation.session(), type);

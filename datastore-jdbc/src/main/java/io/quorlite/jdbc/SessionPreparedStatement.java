@@ -11,7 +11,10 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A text and its parameters. It is the database that keeps it prepared. */
+/**
+ * The JDBC {@code PreparedStatement}. It holds only the SQL string and parameters; the database caches the compiled
+ * statement.
+ */
 final class SessionPreparedStatement extends SessionStatement implements Setters {
     /** SQLite's own limit, {@code SQLITE_MAX_VARIABLE_NUMBER}. */
     private static final int MAX_PARAMETERS = 32_766;
@@ -115,7 +118,7 @@ final class SessionPreparedStatement extends SessionStatement implements Setters
                 Condition.OTHER, "a prepared statement has its text already; use createStatement() for another");
     }
 
-    /** The columns of the rows that it would give; null where it gives none. */
+    /** Returns the result columns without executing the statement, or null if it has no result set. */
     @Override
     public @Nullable ResultSetMetaData getMetaData() throws SQLException {
         open();

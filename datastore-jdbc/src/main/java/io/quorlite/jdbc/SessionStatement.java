@@ -20,8 +20,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs texts, which may have several statements, and hands out their results one after the other. {@link StatementOptions} has
- * the settings.
+ * The JDBC {@code Statement}. An SQL string may contain several statements, whose results are returned in order. The
+ * settings are in {@link StatementOptions}.
  */
 class SessionStatement extends StatementOptions {
     private static final List<@Nullable Object[]> NO_PARAMETERS = List.<@Nullable Object[]>of(new Object[0]);
@@ -31,9 +31,9 @@ class SessionStatement extends StatementOptions {
     final Conversation conversation;
     private final SessionConnection connection;
     private List<Result> results = List.of();
-    private int at; // in the results
+    private int at; // index of the current result
     private @Nullable PagedResultSet shown;
-    private @Nullable List<Rows> keys; // null where they are rowids
+    private @Nullable List<Rows> keys; // null if the generated keys are rowids
     private String ran = "";
     private List<String> batch = new ArrayList<>();
 
@@ -42,7 +42,7 @@ class SessionStatement extends StatementOptions {
         this.conversation = conversation;
     }
 
-    /** Runs a text and puts its results in front. */
+    /** Executes an SQL string, and replaces the previous results with its results. */
     final void run(String sql, List<@Nullable Object[]> parameters, Keys wanted) throws SQLException {
         open();
         forget();
@@ -66,7 +66,10 @@ class SessionStatement extends StatementOptions {
                 .all();
     }
 
-    /** Where they were not wanted when the text ran, SQLite still knows the last. */
+    /**
+     * Returns the inserted rowids. If they were not requested at execution, queries {@code last_insert_rowid()} for the
+     * last one.
+     */
     private List<Rows> rowids() throws SQLException {
         List<@Nullable Object[]> rows = new ArrayList<>();
         for (Result result : results) {
@@ -81,7 +84,7 @@ class SessionStatement extends StatementOptions {
         return List.of(new Rows(List.of(ROWID), new Page(rows, Page.END)));
     }
 
-    /** Gives up what was not read of the last results. */
+    /** Discards the unread results of the previous execution. */
     private void forget() throws SQLException {
         PagedResultSet open = shown;
         shown = null;
@@ -112,7 +115,7 @@ class SessionStatement extends StatementOptions {
         return result != null && result.rows() != null;
     }
 
-    /** The first result that has rows. */
+    /** Advances to the first result that is a result set, and returns it. */
     final ResultSet query() throws SQLException {
         while (current() != null && !hasRows()) {
             at++;
@@ -175,7 +178,10 @@ class SessionStatement extends StatementOptions {
         return getMoreResults(CLOSE_CURRENT_RESULT);
     }
 
-    /** What was asked for with names; else the rowid of each row that was inserted last. */
+    /**
+     * Returns the key columns that were requested by name, or otherwise the rowid of the last row that each statement
+     * inserted.
+     */
     @Override
     public ResultSet getGeneratedKeys() throws SQLException {
         open();
@@ -257,7 +263,7 @@ class SessionStatement extends StatementOptions {
         batch = new ArrayList<>();
     }
 
-    /** All texts go to the database together, and take effect together or not at all. */
+    /** Sends the whole batch as one request, which takes effect atomically. */
     @Override
     public long[] executeLargeBatch() throws SQLException {
         List<String> texts = batch;
@@ -283,12 +289,12 @@ class SessionStatement extends StatementOptions {
                 .toArray();
     }
 
-    /** The changes of a batch, set of parameters by set of parameters. */
+    /** Executes a batch, and returns the update count of each execution. */
     final long[] runBatch(String sql, List<@Nullable Object[]> parameters, Keys wanted, int size) throws SQLException {
         try {
             run(sql, parameters, wanted);
         } catch (SQLNonTransientConnectionException e) {
-            throw e; // what became of it may be unknown, and must not be told as failed
+            throw e; // the outcome may be unknown, so it must not be reported as EXECUTE_FAILED
         } catch (SQLException e) {
             int[] none = new int[size];
             Arrays.fill(none, EXECUTE_FAILED);
@@ -306,7 +312,7 @@ class SessionStatement extends StatementOptions {
         conversation.cancel(this);
     }
 
-    /** A result of this statement was closed. */
+    /** Handles the closing of one of this statement's result sets, for {@code closeOnCompletion()}. */
     final void closed(PagedResultSet result) throws SQLException {
         if (result == shown && isCloseOnCompletion()) {
             close();

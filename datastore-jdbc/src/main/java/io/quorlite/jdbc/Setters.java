@@ -22,7 +22,8 @@ import java.util.Calendar;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parameters of any Java type, each as what SQLite stores. Types that a program names are not looked at: a column has its own.
+ * The {@code PreparedStatement} setters, which convert Java values to SQLite's storage classes. SQL type arguments are
+ * ignored, because the column's affinity decides.
  */
 interface Setters extends PreparedStatement {
     /** Sets a parameter to a value of one of SQLite's storage classes. */

@@ -4,7 +4,7 @@ import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.ResultSet;
 
-/** What SQLite can do and cannot, as JDBC asks for it. */
+/** The {@code DatabaseMetaData} methods that report which features SQLite supports. */
 interface SqliteAbilities extends DatabaseMetaData {
     @Override
     default boolean allProceduresAreCallable() {
@@ -491,7 +491,7 @@ interface SqliteAbilities extends DatabaseMetaData {
         return holdability == ResultSet.CLOSE_CURSORS_AT_COMMIT;
     }
 
-    /** Others are taken, and served as this one. */
+    /** Returns true only for serializable. Other levels can be set, but behave as serializable. */
     @Override
     default boolean supportsTransactionIsolationLevel(int level) {
         return level == Connection.TRANSACTION_SERIALIZABLE;

@@ -5,9 +5,12 @@ import java.sql.DatabaseMetaData;
 import java.sql.ResultSet;
 import java.sql.RowIdLifetime;
 
-/** Names, words and limits of SQLite, as JDBC asks for them; a limit of 0 is none that matters. */
+/**
+ * The {@code DatabaseMetaData} methods that report names, keywords and limits. A limit of 0 means that there is no
+ * practical limit.
+ */
 interface SqliteNames extends DatabaseMetaData {
-    /** Words that SQLite keeps for itself beyond those of SQL:2003. */
+    /** SQLite's keywords that are not keywords in SQL:2003. */
     String KEYWORDS =
             "ABORT,ACTION,AFTER,ANALYZE,ATTACH,AUTOINCREMENT,BEFORE,CASCADE,CONFLICT,DATABASE,DEFERRABLE,DEFERRED,DESC,DETACH,EXCLUSIVE,EXPLAIN,FAIL,GLOB,IGNORE,INDEX,INDEXED,INITIALLY,INSTEAD,ISNULL,KEY,LIMIT,NOTNULL,OFFSET,PLAN,PRAGMA,QUERY,RAISE,REGEXP,REINDEX,RENAME,REPLACE,RESTRICT,RETURNING,STRICT,TEMP,TEMPORARY,TRANSACTION,VACUUM,VIEW,VIRTUAL";
 

@@ -8,7 +8,7 @@ import java.sql.SQLWarning;
 import java.sql.Statement;
 import org.jspecify.annotations.Nullable;
 
-/** A statement's settings, and what is the same for all. */
+/** The settings of a JDBC statement, and the methods that all statement types share. */
 abstract class StatementOptions implements Statement {
     private int maxRows;
     private int fetchSize;
@@ -18,18 +18,18 @@ abstract class StatementOptions implements Statement {
     private boolean closeOnCompletion;
     private volatile boolean closed;
 
-    /** How many rows a page has for a fetch size; 0 leaves it to the driver. */
+    /** Returns the number of rows per page for a fetch size. A fetch size of 0 selects the default. */
     static int pageRows(int fetchSize) throws SQLException {
         return notNegative(fetchSize, "the fetch size") == 0 ? Request.PAGE_ROWS : fetchSize;
     }
 
-    /** How many rows come with the answer. */
+    /** Returns the number of rows to request in the first page. */
     final int firstPage() throws SQLException {
         int rows = pageRows(fetchSize);
         return maxRows == 0 ? rows : Math.min(rows, maxRows);
     }
 
-    /** The shorter of the statement's own time and the connection's; 0 is none. */
+    /** Returns the shorter of the query timeout and the connection's network timeout, or 0 if neither is set. */
     final int timeoutMillis(int networkTimeoutMillis) {
         long own = timeoutSeconds == 0 ? Integer.MAX_VALUE : timeoutSeconds * 1000L;
         long shorter = Math.min(own, networkTimeoutMillis == 0 ? Integer.MAX_VALUE : networkTimeoutMillis);
@@ -92,7 +92,7 @@ abstract class StatementOptions implements Statement {
         timeoutSeconds = notNegative(seconds, "the timeout");
     }
 
-    /** Kept, and not used: values come whole. */
+    /** Returns the stored setting, which has no effect: values are never truncated. */
     @Override
     public final int getMaxFieldSize() {
         return maxFieldSize;
@@ -124,7 +124,7 @@ abstract class StatementOptions implements Statement {
         poolable = on;
     }
 
-    /** There is nothing to escape: texts go to SQLite as they are. */
+    /** Does nothing: the driver has no escape processing, and passes SQL to SQLite unchanged. */
     @Override
     public final void setEscapeProcessing(boolean on) {}
 

@@ -2,7 +2,7 @@ package io.quorlite.jdbc;
 
 import java.sql.SQLException;
 
-/** JDBC's {@code unwrap()}. */
+/** The shared implementation of JDBC's {@code unwrap()}. */
 final class Wrapped {
     private Wrapped() {}
 

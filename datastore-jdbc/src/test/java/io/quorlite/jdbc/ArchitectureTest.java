@@ -18,7 +18,7 @@ import org.jspecify.annotations.NullMarked;
 @AnalyzeClasses(packages = "io.quorlite.jdbc", importOptions = ImportOption.DoNotIncludeTests.class)
 @SingleJdk
 class ArchitectureTest {
-    /** It is loaded into other people's applications. */
+    /** The driver runs in users' applications, so it must have no dependencies. */
     @ArchTest
     static final ArchRule BRINGS_NOTHING_WITH_IT = classes()
             .should()

@@ -40,7 +40,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Each getter, on each storage class, gives what sqlite-jdbc's gives; where it does not, the difference stands here. */
+/** Tests that every getter matches sqlite-jdbc for every storage class, except for the differences listed here. */
 class ConversionsTest {
     private static final String[] VALUES = {
         "null",
@@ -141,7 +141,7 @@ class ConversionsTest {
         return getters;
     }
 
-    /** Where sqlite-jdbc gives something else, and why that is not followed. Getters and values are regular expressions. */
+    /** An intended difference from sqlite-jdbc, and its reason. The getter and the value are regular expressions. */
     private record Difference(String getter, String value, String reason) {}
 
     private static final List<Difference> DIFFERENCES = List.of(
@@ -176,7 +176,7 @@ class ConversionsTest {
             new Difference("getObject LocalTime", ".*", "it cuts the milliseconds"));
 
     @Test
-    void gettersAgree(@TempDir Path temp) throws Exception {
+    void gettersMatchSqliteJdbc(@TempDir Path temp) throws Exception {
         List<String> unexplained = new ArrayList<>();
         Set<Difference> seen = new HashSet<>();
         TimeZone zone = TimeZone.getDefault();
@@ -211,7 +211,7 @@ class ConversionsTest {
     }
 
     @Test
-    void settersAgree(@TempDir Path temp) throws Exception {
+    void settersMatchSqliteJdbc(@TempDir Path temp) throws Exception {
         List<Setter> setters = new ArrayList<>();
         for (Object value : new Object[] {
             1,
@@ -258,7 +258,7 @@ class ConversionsTest {
             for (int i = 0; i < setters.size(); i++) {
                 assertThat(stored(ours, setters.get(i))).as("setter %s", i).isEqualTo(stored(plain, setters.get(i)));
             }
-            // sqlite-jdbc makes a text of it
+            // sqlite-jdbc stores a Byte as text.
             assertThat(stored(ours, statement -> statement.setObject(1, (byte) 4)))
                     .isEqualTo("integer 4");
         }

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Serves the node "test": files of SQLite's in the folder that the URL names. */
+/** A provider for the node name "test" that opens plain SQLite files in the URL's {@code folder} option. */
 public final class FolderProvider implements SessionProvider {
     @Override
     public @Nullable SessionSource find(DatabaseUrl url) {

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class QuorliteDriverTest {
     @Test
-    void readsUrls() {
+    void parsesUrls() {
         DatabaseUrl embedded = DatabaseUrl.parse("jdbc:quorlite:embedded:n1/app?readLevel=stale", Map.of("a", "b"));
         assertThat(embedded)
                 .isEqualTo(new DatabaseUrl(true, List.of("n1"), "app", Map.of("a", "b", "readLevel", "stale")));
@@ -41,7 +41,7 @@ class QuorliteDriverTest {
                         "jdbc:quorlite://h1/a?readLevel=dirty",
                 "jdbc:quorlite:embedded:n1/%zz"
             })
-    void tellsWhatIsWrongWithOne(String url) {
+    void rejectsMalformedUrl(String url) {
         SQLException failure = catchThrowableOfType(SQLException.class, () -> DriverManager.getConnection(url));
         assertThat(failure.getSQLState()).isEqualTo("08001");
     }
@@ -56,13 +56,13 @@ class QuorliteDriverTest {
                 "jdbc:quorlite://root:hunter2?x@h1/a",
                 "jdbc:quorlite:root:hunter2@h1/a"
             })
-    void repeatsNoPartOfAPassword(String url) {
+    void errorNeverEchoesPassword(String url) {
         SQLException failure = catchThrowableOfType(SQLException.class, () -> DriverManager.getConnection(url));
         assertThat(Throwables.getStackTrace(failure)).contains("write ").doesNotContain("hunter2");
     }
 
     @Test
-    void opensWhatAProviderKnows(@TempDir Path temp) throws SQLException {
+    void opensDatabaseThroughProvider(@TempDir Path temp) throws SQLException {
         String url = "jdbc:quorlite:embedded:test/app?transactionMode=immediate&folder="
                 + URLEncoder.encode(temp.toString(), StandardCharsets.UTF_8);
         try (Connection connection = DriverManager.getConnection(url);
@@ -77,7 +77,7 @@ class QuorliteDriverTest {
     }
 
     @Test
-    void saysThatItHasNoDatabasesOfItsOwn() {
+    void reportsMissingProvider() {
         assertThatThrownBy(() -> DriverManager.getConnection("jdbc:quorlite:embedded:n1/app?secret=s"))
                 .hasMessage("nothing on the class path opens jdbc:quorlite:embedded:n1/app; this driver alone has no"
                         + " databases");

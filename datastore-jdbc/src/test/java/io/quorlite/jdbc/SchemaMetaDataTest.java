@@ -18,7 +18,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The same as sqlite-jdbc's but for what is left out here. */
+/** Tests that the metadata matches sqlite-jdbc's, except for the columns that are excluded here. */
 class SchemaMetaDataTest {
     private static final String[] SCHEMA = {
         "CREATE TABLE parent(id INTEGER PRIMARY KEY AUTOINCREMENT, a VARCHAR(20) NOT NULL DEFAULT 'x', b DECIMAL(10,"
@@ -55,7 +55,7 @@ class SchemaMetaDataTest {
     }
 
     @Test
-    void tellsOfTablesWhatSqliteJdbcTells(@TempDir Path temp) throws SQLException {
+    void schemaMetadataMatchesSqliteJdbc(@TempDir Path temp) throws SQLException {
         SqliteDatabase database = new SqliteDatabase(temp.resolve("test.db"));
         try (Connection ours = new QuorliteDataSource(database).getConnection();
                 Statement statement = ours.createStatement();
@@ -66,7 +66,7 @@ class SchemaMetaDataTest {
             String[] types = {"TABLE", "VIEW"};
             same(ours, plain, data -> data.getTables(null, null, "%", types), Set.of());
             same(ours, plain, data -> data.getTables(null, null, "PAR%", types), Set.of());
-            // types and sizes are more exact here, and a name of a type is never empty
+            // This driver reports more precise types and sizes, and never an empty type name.
             Set<String> kinds = Set.of(
                     "DATA_TYPE",
                     "TYPE_NAME",

@@ -59,7 +59,7 @@ class StatementsTest {
     }
 
     @Test
-    void allStatementsOfATextRun() throws SQLException {
+    void executesAllStatementsOfSqlString() throws SQLException {
         boolean rows = statement.execute("INSERT INTO t(a) VALUES (1), (2); SELECT a FROM t ORDER BY a; -- the end\n"
                 + "UPDATE t SET b = 'y' WHERE a = 1");
         assertThat(rows).isFalse();
@@ -74,7 +74,7 @@ class StatementsTest {
     }
 
     @Test
-    void rowsComeInPages() throws SQLException {
+    void fetchesRowsInPages() throws SQLException {
         statement.setFetchSize(7);
         String numbers =
                 "WITH RECURSIVE n(i) AS (VALUES (1) UNION ALL SELECT i + 1 FROM n WHERE i < 100) SELECT i FROM n";
@@ -95,7 +95,7 @@ class StatementsTest {
     }
 
     @Test
-    void parametersAreToldWhenTheyAreMissing() throws SQLException {
+    void reportsMissingParameters() throws SQLException {
         try (PreparedStatement insert = connection.prepareStatement("INSERT INTO t(a, b) VALUES (?, ?)")) {
             assertThat(insert.getParameterMetaData().getParameterCount()).isEqualTo(2);
             insert.setInt(2, 1);
@@ -111,7 +111,7 @@ class StatementsTest {
     }
 
     @Test
-    void constraintsHaveTheirSqlStates() {
+    void mapsConstraintViolationsToSqlStates() {
         String[][] broken = {
             {"INSERT INTO t(a) VALUES (1); INSERT INTO t(a) VALUES (1)", "23505"},
             {"INSERT INTO t(c) VALUES (1), (1)", "23505"},
@@ -131,7 +131,7 @@ class StatementsTest {
     }
 
     @Test
-    void generatedKeysAreThoseOfEachRow() throws SQLException {
+    void returnsGeneratedKeysForEveryRow() throws SQLException {
         statement.executeUpdate("INSERT INTO t(c) VALUES (1)", Statement.RETURN_GENERATED_KEYS);
         assertThat(column(statement.getGeneratedKeys())).containsExactly(1);
         assertThat(statement.executeUpdate("INSERT INTO t(c) VALUES (2), (3);", new String[] {"b", "a"}))
@@ -155,9 +155,9 @@ class StatementsTest {
         }
     }
 
-    /** SQLite's own driver gives them without being asked before. */
+    /** sqlite-jdbc returns generated keys even if they were not requested. */
     @Test
-    void inATransactionTheLastKeyCanBeHadWithoutAWordBefore() throws SQLException {
+    void returnsLastKeyInTransactionWithoutPriorRequest() throws SQLException {
         connection.setAutoCommit(false);
         assertThat(statement.executeUpdate("INSERT INTO t(c) VALUES (1), (2)")).isEqualTo(2);
         assertThat(column(statement.getGeneratedKeys())).containsExactly(2);
@@ -169,7 +169,7 @@ class StatementsTest {
     }
 
     @Test
-    void aBatchIsKeptWholeOrNotAtAll() throws SQLException {
+    void batchIsAtomic() throws SQLException {
         statement.addBatch("INSERT INTO t(a) VALUES (1); INSERT INTO t(a) VALUES (2) -- two");
         statement.addBatch("UPDATE t SET b = 'y'");
         statement.addBatch("CREATE TABLE u(a)");
@@ -195,7 +195,7 @@ class StatementsTest {
     }
 
     @Test
-    void aBatchWhoseOutcomeIsUnknownIsNotToldAsFailed(@TempDir Path temp) throws SQLException {
+    void batchWithUnknownOutcomeIsNotReportedAsFailed(@TempDir Path temp) throws SQLException {
         FailingDatabase database = new FailingDatabase(new SqliteDatabase(temp.resolve("failing.db")));
         try (Connection other = new QuorliteDataSource(database).getConnection();
                 Statement batch = other.createStatement()) {
@@ -206,7 +206,7 @@ class StatementsTest {
     }
 
     @Test
-    void whatTakesTooLongEnds() throws SQLException {
+    void queryAndNetworkTimeoutsCancelStatement() throws SQLException {
         statement.setQueryTimeout(1);
         assertThat(catchThrowableOfType(SQLTimeoutException.class, () -> statement.executeQuery(ENDLESS))
                         .getSQLState())
@@ -217,11 +217,11 @@ class StatementsTest {
     }
 
     @Test
-    void anotherThreadCanCancel() throws Exception {
+    void anotherThreadCanCancelStatement() throws Exception {
         CompletableFuture<Void> running = CompletableFuture.runAsync(() ->
                 assertThatThrownBy(() -> statement.executeQuery(ENDLESS)).isInstanceOf(SQLTimeoutException.class));
         try (Statement other = connection.createStatement()) {
-            other.cancel(); // not its own: does nothing
+            other.cancel(); // a different statement, so this has no effect
         }
         for (int i = 0; i < 1_000 && !running.isDone(); i++) {
             statement.cancel();
@@ -232,7 +232,7 @@ class StatementsTest {
     }
 
     @Test
-    void closingClosesWhatIsInside() throws SQLException {
+    void closeCascadesBetweenStatementsAndResultSets() throws SQLException {
         ResultSet rows = statement.executeQuery("SELECT 1");
         statement.closeOnCompletion();
         rows.close();

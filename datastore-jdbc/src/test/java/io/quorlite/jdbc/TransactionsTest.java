@@ -56,7 +56,7 @@ class TransactionsTest {
     }
 
     @Test
-    void beginWithTheFirstStatementAndEndWithCommitOrRollback() throws SQLException {
+    void transactionSpansFirstStatementToCommitOrRollback() throws SQLException {
         connection.setAutoCommit(false);
         assertThat(connection.unwrap(Session.class).inTransaction()).isFalse();
         run(connection, "INSERT INTO t VALUES (1, 1)");
@@ -74,7 +74,7 @@ class TransactionsTest {
     }
 
     @Test
-    void oneThatWasLostIsNotGoneOnWithUnnoticed() throws SQLException {
+    void abortedTransactionRejectsStatementsUntilItIsEnded() throws SQLException {
         connection.setAutoCommit(false);
         try (Connection other = database.getConnection()) {
             assertThat(count(connection)).isZero();
@@ -96,7 +96,7 @@ class TransactionsTest {
     }
 
     @Test
-    void aFailedStatementLeavesTheRest() throws SQLException {
+    void failedStatementKeepsRestOfTransaction() throws SQLException {
         connection.setAutoCommit(false);
         run(connection, "INSERT INTO t VALUES (1, 1)");
         assertThatThrownBy(() -> run(connection, "INSERT INTO t VALUES (2, 2); INSERT INTO t VALUES (1, 1)"))
@@ -107,7 +107,7 @@ class TransactionsTest {
     }
 
     @Test
-    void goBackToSavepoints() throws SQLException {
+    void rollsBackToSavepoints() throws SQLException {
         assertThatThrownBy(connection::setSavepoint).hasMessageContaining("setAutoCommit(false)");
         connection.setAutoCommit(false);
         run(connection, "INSERT INTO t VALUES (1, 1)");
@@ -129,7 +129,7 @@ class TransactionsTest {
     }
 
     @Test
-    void readOnlyOnesDoNotWrite() throws SQLException {
+    void readOnlyConnectionRejectsWrites() throws SQLException {
         connection.setReadOnly(true);
         for (boolean autoCommit : new boolean[] {true, false}) {
             connection.setAutoCommit(autoCommit);
@@ -146,7 +146,7 @@ class TransactionsTest {
     }
 
     @Test
-    void begunByAStatementTheyAreTheSame() throws SQLException {
+    void commitAndRollbackEndTransactionBegunBySql() throws SQLException {
         run(connection, "BEGIN; INSERT INTO t VALUES (1, 1)");
         connection.rollback();
         run(connection, "BEGIN");
@@ -155,10 +155,10 @@ class TransactionsTest {
         assertThat(count(connection)).isOne();
     }
 
-    /** A script that goes on behind a failure keeps all of a transaction, or nothing. */
+    /** A script that continues after a failure must not commit only part of a transaction. */
     @ParameterizedTest
     @ValueSource(strings = {"BEGIN", "BEGIN; SELECT 1", "SAVEPOINT s"})
-    void begunByAStatementTheyAreNotGoneOnWithEither(String begin) throws SQLException {
+    void abortedSqlTransactionRejectsStatementsUntilItIsEnded(String begin) throws SQLException {
         FailingDatabase failing = new FailingDatabase(database.unwrap(SessionSource.class));
         try (Connection script = new QuorliteDataSource(failing).getConnection()) {
             run(script, begin);
@@ -190,7 +190,7 @@ class TransactionsTest {
         }
     }
 
-    /** As if the database had done it. */
+    /** Rolls back the session without the driver's knowledge, as the database might. */
     private static void rollBackUnseen(Connection connection) throws SQLException {
         try {
             connection.unwrap(Session.class).rollback();
@@ -199,9 +199,9 @@ class TransactionsTest {
         }
     }
 
-    /** As SQLite's own shell writes it. */
+    /** The dump has the format that the sqlite3 shell writes. */
     @Test
-    void aDumpIsLoaded() throws SQLException {
+    void loadsDumpThatDisablesForeignKeys() throws SQLException {
         run(connection, """
                 PRAGMA foreign_keys=OFF;
                 BEGIN TRANSACTION;
@@ -220,14 +220,14 @@ class TransactionsTest {
                 .isInstanceOf(SQLIntegrityConstraintViolationException.class);
         connection.setAutoCommit(false);
         assertThat(count(connection)).isOne();
-        run(connection, "PRAGMA foreign_keys = 0"); // too late for this transaction
+        run(connection, "PRAGMA foreign_keys = 0"); // ignored inside a transaction
         assertThatThrownBy(() -> run(connection, "INSERT INTO child VALUES (3)"))
                 .isInstanceOf(SQLIntegrityConstraintViolationException.class);
         connection.rollback();
     }
 
     @Test
-    void areSerializableWhateverIsAskedFor() throws SQLException {
+    void isolationIsAlwaysSerializable() throws SQLException {
         connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
         assertThat(connection.getTransactionIsolation()).isEqualTo(Connection.TRANSACTION_SERIALIZABLE);
         assertThatThrownBy(() -> connection.setTransactionIsolation(Connection.TRANSACTION_NONE))
@@ -235,7 +235,7 @@ class TransactionsTest {
     }
 
     @Test
-    void takeTheWriterAtOnceWhereThatIsWanted() throws SQLException {
+    void supportsImmediateTransactionMode() throws SQLException {
         try (Connection immediate = database.immediate().getConnection()) {
             immediate.setAutoCommit(false);
             assertThat(count(immediate)).isZero();

@@ -9,24 +9,29 @@ import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * A {@link TestCluster} for JUnit's {@code @RegisterExtension}. In an ordinary field each test has a new one; in a static
- * field, which is quicker, all tests of the class share one with its data, and each finds it whole, whatever the last one
- * did to its members.
+ * A {@link TestCluster} for JUnit's {@code @RegisterExtension}. In an instance field, each test gets a new cluster. In
+ * a static field, which is faster, all tests of the class share one cluster and its data. Before each test, partitions
+ * are then healed and stopped members restarted.
  */
 public final class ClusterExtension extends TestCluster
         implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback {
-    private int classes; // that have it in a static field and run now: a class, and those nested in it
+    private int classes; // running test classes that share it: one class and its nested classes
 
     private ClusterExtension(int size, UnaryOperator<DatastoreConfig.Builder> settings) {
         super(size, settings);
     }
 
-    /** Three members. */
+    /** Returns an extension for a cluster of three members with default settings. */
     public static ClusterExtension ofThree() {
         return of(3, settings -> settings);
     }
 
-    /** As {@link TestCluster#start(int, UnaryOperator)}. */
+    /**
+     * Returns an extension for a cluster of the given size.
+     *
+     * @param size the number of members, from 1 to 9
+     * @param settings customizes each member's configuration, as in {@link TestCluster#start(int, UnaryOperator)}
+     */
     public static ClusterExtension of(int size, UnaryOperator<DatastoreConfig.Builder> settings) {
         return new ClusterExtension(size, settings);
     }

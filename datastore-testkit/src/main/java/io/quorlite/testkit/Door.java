@@ -12,18 +12,18 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Where a member is reached by the others for as long as the cluster is there. Passes each connection on to wherever the
- * member listens at the time, as far as the {@link Network} lets it. Thread-safe.
+ * A TCP proxy that gives a member a stable peer address across restarts. It forwards each connection to the member's
+ * current port, subject to the faults of the {@link Network}. Thread-safe.
  */
 final class Door implements Closeable {
-    /** Members begin with a hello, of which so much never changes; the id of who speaks is in it. */
+    /** The size of the fixed part of the peer protocol's handshake, which contains the sender's member id. */
     private static final int HELLO_BYTES = 32;
 
     private static final int FROM_OFFSET = 16;
     private static final int BUFFER_BYTES = 1 << 16;
     private static final int WAITING_MAX = 50;
 
-    /** A connection in both its halves. */
+    /** A proxied connection: its two sockets, and the id of the member that opened it. */
     private record Line(Socket caller, Socket member, long from) {
         void drop() {
             close(caller);
@@ -37,7 +37,11 @@ final class Door implements Closeable {
     private final Set<Line> lines = ConcurrentHashMap.newKeySet();
     private volatile int listenPort;
 
-    /** @param number of the member behind it */
+    /**
+     * Starts listening on a free loopback port.
+     *
+     * @param number the number of the member to forward to
+     */
     Door(Network network, int number) throws IOException {
         this.network = network;
         this.number = number;
@@ -49,12 +53,12 @@ final class Door implements Closeable {
         return entrance.getLocalPort();
     }
 
-    /** The member listens there now; 0 for nowhere. */
+    /** Sets the port on which the member listens, or 0 if it is not running. */
     void leadsTo(int port) {
         listenPort = port;
     }
 
-    /** Ends the connections of members that have gone. */
+    /** Closes the connections from or to members that have stopped. */
     void dropDead() {
         lines.stream().filter(line -> network.isOver(line.from(), number)).forEach(Line::drop);
     }
@@ -78,7 +82,7 @@ final class Door implements Closeable {
                 begin(() -> connect(caller));
             }
         } catch (IOException e) {
-            // closed, and with it the cluster
+            // the cluster is closing
         }
     }
 
@@ -98,7 +102,7 @@ final class Door implements Closeable {
             }
             Line line = new Line(caller, new Socket(InetAddress.getLoopbackAddress(), port), from);
             lines.add(line);
-            dropDead(); // who went since we looked
+            dropDead(); // a member may have stopped since the check above
             caller.setTcpNoDelay(true);
             line.member().setTcpNoDelay(true);
             line.member().getOutputStream().write(hello);
@@ -122,7 +126,7 @@ final class Door implements Closeable {
                 out.write(buffer, 0, bytes);
             }
         } catch (IOException e) {
-            // one end has gone, and the other is to know
+            // one side has closed; the finally block closes the other
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
@@ -135,7 +139,7 @@ final class Door implements Closeable {
         try {
             socket.close();
         } catch (IOException e) {
-            // it has gone
+            // the socket is unusable anyway
         }
     }
 }

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What lies between the members. Those that do not reach each other keep their connections, and what they send waits, as
- * when a cable was pulled; a member that was killed loses its connections. Thread-safe.
+ * The simulated network between the members. Across a partition, connections stay open and data is held back, as with
+ * an unplugged cable. A killed member's connections are closed. Thread-safe.
  */
 final class Network implements Closeable {
     private record Pair(int one, int other) {
@@ -21,18 +21,22 @@ final class Network implements Closeable {
     }
 
     private final List<Door> doors = new ArrayList<>();
-    private final Map<Long, Integer> numbers = new HashMap<>(); // by the ids that members introduce themselves with
+    private final Map<Long, Integer> numbers = new HashMap<>(); // member numbers by member id
     private final Set<Pair> cut = new HashSet<>();
     private final Set<Integer> dead = new HashSet<>();
 
-    /** @param size of the cluster, whose members have the numbers from 1 on */
+    /**
+     * Starts a proxy for each member.
+     *
+     * @param size the number of members, which are numbered from 1
+     */
     Network(int size) throws IOException {
         for (int number = 1; number <= size; number++) {
             doors.add(new Door(this, number));
         }
     }
 
-    /** Where the others reach a member, however often it is started. */
+    /** Returns a member's peer port, which stays the same across restarts. */
     int port(int number) {
         return door(number).port();
     }
@@ -41,7 +45,7 @@ final class Network implements Closeable {
         return doors.get(number - 1);
     }
 
-    /** The member is there, and listens at {@code listenPort}. */
+    /** Records that a member has started and listens on {@code listenPort}. */
     void joined(int number, long id, int listenPort) {
         synchronized (this) {
             numbers.put(id, number);
@@ -50,7 +54,7 @@ final class Network implements Closeable {
         door(number).leadsTo(listenPort);
     }
 
-    /** The member has gone, or is about to and must not say so. */
+    /** Disconnects a member that has stopped, or that is about to be killed and must not notify its peers. */
     void died(int number) {
         synchronized (this) {
             dead.add(number);
@@ -73,12 +77,12 @@ final class Network implements Closeable {
         return cut.contains(Pair.of(one, other));
     }
 
-    /** Whether one of the two has gone. */
+    /** Returns whether the member with {@code id} or the member {@code number} has stopped. */
     synchronized boolean isOver(long id, int number) {
         return dead.contains(number) || dead.contains(numbers.get(id));
     }
 
-    /** Returns when the member with {@code id} reaches {@code number}, or one of the two has gone. */
+    /** Blocks until the member with {@code id} can reach the member {@code number}, or either has stopped. */
     synchronized void awaitWay(long id, int number) throws InterruptedException {
         while (!isOver(id, number) && isCut(numbers.getOrDefault(id, number), number)) {
             wait();
@@ -87,7 +91,7 @@ final class Network implements Closeable {
 
     @Override
     public void close() throws IOException {
-        heal(); // for whoever waits
+        heal(); // releases blocked proxy threads
         for (Door door : doors) {
             door.close();
         }

@@ -23,17 +23,21 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Members in this JVM, as real as in production: each with its own directory, log and connections. They go with the
- * cluster, and so do their directories. Thread-safe.
+ * A cluster of real members in this JVM, each with its own data directory, Raft log and TCP connections. Closing the
+ * cluster stops the members and deletes their directories. Thread-safe.
  *
- * <p>Whatever is waited for here fails after a minute with what each member says of itself.
+ * <p>Methods that wait time out after one minute, with an {@link IllegalStateException} that lists each member's
+ * status.
  */
 public class TestCluster implements AutoCloseable {
     private static final long WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(60);
     private static final long LOOK_MILLIS = 10;
     private static final int SIZE_MAX = 9;
 
-    /** Hosts in production may be further from each other, and busier. */
+    /**
+     * The election timeout of test members. Production hosts, which are further apart and busier, may need a longer
+     * one.
+     */
     private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(500);
 
     private record Parts(Path directory, Network network, List<TestMember> members) {}
@@ -50,16 +54,17 @@ public class TestCluster implements AutoCloseable {
         this.settings = settings;
     }
 
-    /** Three members that run, one of which leads. */
+    /** Starts a cluster of three members, and waits until it has a leader and serves reads. */
     public static TestCluster startThree() {
         return start(3, settings -> settings);
     }
 
     /**
-     * Members that run, one of which leads.
+     * Starts a cluster, and waits until it has a leader and serves reads.
      *
-     * @param size from 1 to 9
-     * @param settings changes each member's configuration, its time limit say
+     * @param size the number of members, from 1 to 9
+     * @param settings customizes each member's configuration, for example its timeouts; it must not enable peer TLS
+     * @throws IllegalArgumentException if the size is out of range or peer TLS is enabled
      */
     public static TestCluster start(int size, UnaryOperator<DatastoreConfig.Builder> settings) {
         TestCluster cluster = new TestCluster(size, settings);
@@ -114,23 +119,23 @@ public class TestCluster implements AutoCloseable {
         return running;
     }
 
-    /** All of them, also those that do not run. */
+    /** Returns all members, including stopped ones. */
     public final List<TestMember> members() {
         return parts().members();
     }
 
-    /** The first has the number 1. */
+    /** Returns the member with this number, counting from 1. */
     public final TestMember member(int number) {
         return members().get(number - 1);
     }
 
-    /** The one that leads and can, as soon as there is one. */
+    /** Waits for a leader that a reachable majority follows, and returns it. */
     public final TestMember leader() {
         await("a leader", () -> findLeader().isPresent());
-        return findLeader().orElseGet(this::leader); // it may have lost its office since
+        return findLeader().orElseGet(this::leader); // it may have lost leadership meanwhile
     }
 
-    /** A member as it was a moment ago: another thread may end it meanwhile. */
+    /** A member that was running when it was listed. Another thread may have stopped it since. */
     private record Running(TestMember member, Datastore store) {
         ReplicationStatus status() {
             return store.status().replication();
@@ -143,7 +148,9 @@ public class TestCluster implements AutoCloseable {
                 .toList();
     }
 
-    /** One that leads most of all members, and reaches them: one that was cut off may not know yet that it leads no more. */
+    /**
+     * Returns a leader that a reachable majority follows. A partitioned member may still believe that it is the leader.
+     */
     private Optional<TestMember> findLeader() {
         List<Running> running = running();
         return running.stream()
@@ -161,7 +168,11 @@ public class TestCluster implements AutoCloseable {
                 .count();
     }
 
-    /** A running member that does not lead. */
+    /**
+     * Waits for a leader, and returns another running member.
+     *
+     * @throws IllegalStateException if only the leader is running
+     */
     public final TestMember follower() {
         TestMember leader = leader();
         return members().stream()
@@ -171,8 +182,8 @@ public class TestCluster implements AutoCloseable {
     }
 
     /**
-     * From now on these reach each other, and nobody else; connections stay, and what is sent meanwhile waits. With one
-     * member this is a host that hangs, for all that the others can see.
+     * Partitions these members from all others until {@link #heal}. Connections stay open, and data sent across the
+     * partition is held back. To its peers, a single partitioned member looks like a hung host.
      */
     public final void cutOff(TestMember... side) {
         Set<TestMember> inside = Set.of(side);
@@ -185,19 +196,19 @@ public class TestCluster implements AutoCloseable {
         }
     }
 
-    /** All reach each other again, and what was sent meanwhile arrives. */
+    /** Heals all partitions, and delivers the data that was held back. */
     public final void heal() {
         parts().network().heal();
     }
 
-    /** All reach each other and run, and writes are taken: as at the beginning, but for the data. */
+    /** Heals all partitions, restarts stopped members, and waits until all members serve reads. The data is kept. */
     public final void restore() {
         heal();
         members().forEach(TestMember::start);
         awaitServing();
     }
 
-    /** Waits until each running member answers a read that is up to date. */
+    /** Waits until every running member serves a linearizable read. */
     public final void awaitServing() {
         await("answers", () -> running().stream().allMatch(one -> serves(one.store())));
     }
@@ -208,7 +219,7 @@ public class TestCluster implements AutoCloseable {
                 .join();
     }
 
-    /** Waits until all running members have the same data. */
+    /** Waits until all running members report the same hash of their key-value data. */
     public final void awaitEqual() {
         await(
                 "equal members",
@@ -237,7 +248,7 @@ public class TestCluster implements AutoCloseable {
         }
     }
 
-    /** Ends all members and deletes their directories. May be called again. */
+    /** Stops all members and deletes their directories. Idempotent. */
     @Override
     public final void close() {
         Parts ending = parts;
@@ -245,7 +256,7 @@ public class TestCluster implements AutoCloseable {
         if (ending == null) {
             return;
         }
-        ending.members().forEach(TestMember::kill); // who hands over to members that end, too, wastes time
+        ending.members().forEach(TestMember::kill); // a graceful stop would waste time transferring leadership
         try {
             ending.network().close();
             try (Stream<Path> files = Files.walk(ending.directory())) {

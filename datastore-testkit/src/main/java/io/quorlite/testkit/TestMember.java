@@ -21,19 +21,23 @@ public final class TestMember {
     private final Supplier<DatastoreConfig.Builder> config;
     private volatile @Nullable Datastore store;
 
-    /** @param config of this member, but for where it listens */
+    /**
+     * Creates a stopped member.
+     *
+     * @param config supplies the member's configuration, except for its listen address
+     */
     TestMember(Network network, int number, Supplier<DatastoreConfig.Builder> config) {
         this.network = network;
         this.number = number;
         this.config = config;
     }
 
-    /** From 1 on. */
+    /** Returns the member's number, counting from 1. */
     public int number() {
         return number;
     }
 
-    /** Such as {@code n1}. */
+    /** Returns the member's name, such as {@code n1}. */
     public String name() {
         return name(number);
     }
@@ -42,19 +46,20 @@ public final class TestMember {
         return "n" + number;
     }
 
+    /** Returns whether the member is running. A partitioned member counts as running. */
     public boolean isRunning() {
         return store != null;
     }
 
-    /** Its store, if it runs. */
+    /** Returns the member's datastore, or empty if it is not running. */
     Optional<Datastore> running() {
         return Optional.ofNullable(store);
     }
 
     /**
-     * Its store, which is another one after each start.
+     * Returns the member's datastore. Each start creates a new instance.
      *
-     * @throws IllegalStateException if it does not run
+     * @throws IllegalStateException if the member is not running
      */
     public Datastore store() {
         Datastore running = store;
@@ -64,7 +69,12 @@ public final class TestMember {
         return running;
     }
 
-    /** Starts it on what its last life has left. Does nothing where it runs. */
+    /**
+     * Starts the member on its existing data directory, unless it is already running.
+     *
+     * @return the running datastore
+     * @throws UncheckedIOException if the member fails to start
+     */
     public synchronized Datastore start() {
         Datastore running = store;
         if (running != null) {
@@ -96,7 +106,7 @@ public final class TestMember {
         }
     }
 
-    /** It may be another's a moment later. */
+    /** Returns a port that is free now. Another process may take it before it is bound. */
     private static int freePort() throws IOException {
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             return socket.getLocalPort();
@@ -113,8 +123,8 @@ public final class TestMember {
     }
 
     /**
-     * Ends it without a word to the others, whose connections break, as when its process is killed. What it has
-     * acknowledged is on its disk. Does nothing where it does not run.
+     * Simulates a crash: the member's connections break, and its peers get no notice. Acknowledged writes remain on its
+     * disk. Does nothing if the member is not running.
      */
     public synchronized void kill() {
         if (store != null) {
@@ -123,7 +133,7 @@ public final class TestMember {
         }
     }
 
-    /** Ends it in order: one that leads hands over first. Does nothing where it does not run. */
+    /** Stops the member gracefully; a leader transfers leadership first. Does nothing if the member is not running. */
     public synchronized void stop() {
         Datastore ending = store;
         if (ending != null) {
@@ -133,7 +143,7 @@ public final class TestMember {
         }
     }
 
-    /** What it says of itself and its group, for messages. */
+    /** Returns the member's name and Raft status, for failure messages. */
     @Override
     public String toString() {
         Datastore running = store;

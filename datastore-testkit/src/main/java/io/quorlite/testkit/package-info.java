@@ -1,6 +1,6 @@
 /**
- * Clusters for the tests of whoever embeds the datastore: three members in this JVM, as real as in production, on a
- * network that a test can take from them.
+ * Test clusters for applications that embed the datastore: real members in one JVM, which a test can stop, kill or
+ * partition.
  *
  * <pre>{@code
  * class GreetingsTest {
@@ -26,7 +26,7 @@
  * }
  * }</pre>
  *
- * <p>{@link io.quorlite.testkit.TestCluster} is the same without JUnit.
+ * <p>{@link io.quorlite.testkit.TestCluster} provides the same cluster without JUnit.
  */
 @NullMarked
 package io.quorlite.testkit;

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** One cluster for all tests, so that each shows too that the last one has left it whole. */
+/** All tests share one cluster, so each also verifies that the extension restored it after the previous test. */
 @RealTime
 @SafetyVerdict
 class ClusterExtensionTest {
@@ -39,7 +39,7 @@ class ClusterExtensionTest {
 
     @Test
     @Full
-    void aKilledLeaderIsFollowedByAnotherAndComesBack() {
+    void killedLeaderIsReplacedAndRejoins() {
         TestMember killed = cluster.leader();
         put(killed.store(), "killed", "before");
 
@@ -55,7 +55,7 @@ class ClusterExtensionTest {
 
     @Test
     @Full
-    void aLeaderThatIsCutOffAnswersNothingThatIsOutOfDate() {
+    void partitionedLeaderServesNoStaleRead() {
         TestMember alone = cluster.leader();
         put(alone.store(), "cut", "before");
 
@@ -75,7 +75,7 @@ class ClusterExtensionTest {
 
     @Test
     @Full
-    void theLargerSideGoesOn() {
+    void majorityPartitionStaysAvailable() {
         cluster.cutOff(cluster.member(1), cluster.member(2));
 
         assertThat(cluster.leader().number()).isIn(1, 2);
@@ -85,7 +85,7 @@ class ClusterExtensionTest {
     }
 
     @Test
-    void aMemberThatDoesNotRunSaysSo() {
+    void storeOfStoppedMemberThrows() {
         cluster.follower().stop();
 
         TestMember stopped = cluster.members().stream()
@@ -96,11 +96,11 @@ class ClusterExtensionTest {
         assertThat(cluster.follower()).isNotSameAs(stopped);
     }
 
-    /** JUnit tells the extension of each class, also of those inside. */
+    /** JUnit calls the extension's class-level callbacks for nested classes too. */
     @Nested
     class Inside {
         @Test
-        void theClusterIsTheSame() {
+        void nestedClassSharesCluster() {
             put(cluster.member(1).store(), "inside", "yes");
             assertThat(get(cluster.member(2).store(), "inside")).isEqualTo("yes");
             assertThat(cluster.members()).isSameAs(members);
@@ -108,8 +108,8 @@ class ClusterExtensionTest {
     }
 
     @Test
-    @SuppressWarnings("NullAway") // nobody gets as far as to look
-    void membersThatSpeakTlsAreRefused() {
+    @SuppressWarnings("NullAway") // the configuration is rejected before the nulls are used
+    void rejectsPeerTls() {
         PeerSecurity tls = new PeerSecurity(new TlsIdentity(null, null), (certificate, id) -> null);
 
         assertThatThrownBy(() -> TestCluster.start(1, settings -> settings.peerSecurity(tls)))

@@ -8,11 +8,11 @@ import java.nio.file.Path;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the pages show is a test that runs here. */
+/** Tests that the example in the documentation matches a test that really runs. */
 class ShownExampleTest {
     @ParameterizedTest
     @ValueSource(strings = {"../docs/embedding.md", "src/main/java/io/quorlite/testkit/package-info.java"})
-    void isGreetingsTest(String page) throws IOException {
+    void documentedExampleMatchesGreetingsTest(String page) throws IOException {
         String shown = Files.readString(Path.of(page)).replaceAll("(?m)^ \\* ?", "");
         String source = Files.readString(Path.of("src/test/java/io/quorlite/testkit/GreetingsTest.java"));
 

@@ -1,15 +1,15 @@
 package io.quorlite.jdbc.remote;
 
 /**
- * What goes to the host, and its binary form.
+ * A request from the client to the session host, and its wire format.
  *
- * @param session drawn by the client, for its calls until they end
- * @param number of the call that it is, or is about; the first is 1
- * @param waitMillis after which a reply has to leave
- * @param create whether a database that is not there is made
- * @param database for the first call; else empty
- * @param have bytes of the answer that have come already
- * @param call its reader, for {@link Kind#CALL}
+ * @param session the session id, which the client chooses at random
+ * @param number the number of the call that this request makes or refers to, starting at 1
+ * @param waitMillis how long the host may wait before it must reply
+ * @param create whether to create the database if it does not exist
+ * @param database the database name in the first call; otherwise empty
+ * @param have the number of response bytes that the client has already received
+ * @param call the reader of the call's body, for {@link Kind#CALL}
  */
 record Ask(
         Kind kind,
@@ -23,7 +23,7 @@ record Ask(
     private static final int FORMAT = 1;
     private static final int CREATE = 1;
 
-    /** Longer than what is before a call in a message. */
+    /** An upper bound for the size of the header before a call's body. */
     static final int HEAD_BYTES = 1 << 10;
 
     enum Kind {
@@ -31,7 +31,10 @@ record Ask(
         MORE,
         CANCEL,
         CLOSE,
-        /** A result is not wanted; its cursor is where a call has its number. The next call says so, too. */
+        /**
+         * Closes a cursor, whose id is sent in place of the call number. The next call repeats it, in case this request
+         * is lost.
+         */
         DISCARD
     }
 
@@ -67,7 +70,11 @@ record Ask(
         return head(Kind.DISCARD, session, cursor).toBytes();
     }
 
-    /** @throws MalformedMessageException if it makes no sense, or is of a kind that came later */
+    /**
+     * Decodes a request.
+     *
+     * @throws MalformedMessageException if it is malformed, or has a format or kind from a newer version
+     */
     static Ask decode(byte[] message) {
         MessageReader in = new MessageReader(message);
         int format = in.octet();

@@ -2,18 +2,24 @@ package io.quorlite.jdbc.remote;
 
 import java.util.concurrent.CompletableFuture;
 
-/** Takes messages to a {@link SessionHost}, each once, and brings its replies. Thread-safe; nothing blocks. */
+/**
+ * The transport to a {@link SessionHost}. It delivers each message at most once and returns the reply. Thread-safe and
+ * non-blocking.
+ */
 public interface Carrier extends AutoCloseable {
-    /** The host's reply to {@code message}; fails with a {@link CarrierException}. */
+    /** Sends a message. The future completes with the host's reply, or fails with a {@link CarrierException}. */
     CompletableFuture<byte[]> ask(byte[] message);
 
-    /** How long another message is worth a try after one got lost; 0 where the way is gone for good then. */
+    /**
+     * Returns how long to keep retrying after a message is lost, or 0 if a loss means that the transport has failed
+     * permanently.
+     */
     int patienceMillis();
 
-    /** How long the host may take for a reply before it says that it still works. */
+    /** Returns how long the host may delay a reply before it reports that the call is still running. */
     int waitMillis();
 
-    /** The longest message that is taken. */
+    /** Returns the maximum message size. */
     int messageBytesMax();
 
     /** Returns whether the transport has ended permanently, so that no further message can reach a host. */
@@ -21,7 +27,7 @@ public interface Carrier extends AutoCloseable {
         return false;
     }
 
-    /** The session that it was made for is over. Idempotent. */
+    /** Releases the transport after its session has ended. Idempotent. */
     @Override
     void close();
 }

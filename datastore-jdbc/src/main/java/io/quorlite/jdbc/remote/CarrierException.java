@@ -1,12 +1,16 @@
 package io.quorlite.jdbc.remote;
 
-/** A message that was not answered. Carries no stack trace. */
+/** Signals that a message got no reply. Has no stack trace. */
 public final class CarrierException extends Exception {
     private static final long serialVersionUID = 1;
 
     private final boolean mayHaveArrived;
 
-    /** @param mayHaveArrived false where it is certain that the host never had the message, nor will have it */
+    /**
+     * Creates the exception.
+     *
+     * @param mayHaveArrived false only if it is certain that the host has not received the message and never will
+     */
     public CarrierException(boolean mayHaveArrived, String message) {
         super(message, null, false, false);
         this.mayHaveArrived = mayHaveArrived;

@@ -6,19 +6,19 @@ import io.quorlite.jdbc.session.Transaction;
 import io.quorlite.jdbc.session.Transaction.ReadLevel;
 import java.util.List;
 
-/** What may be left of a call whose answer nobody has. Pure. */
+/** Conservative analysis of what a request may have done, for use when its response is lost. Stateless. */
 final class Effect {
     private Effect() {}
 
-    /** Whether it changes something, as far as its words tell: false is certain. */
+    /** Returns whether the request may write, judging by its keywords. There are no false negatives. */
     static boolean mayChange(Request request) {
         return !SqlText.split(request.sql()).stream().allMatch(SqlText::onlyReads);
     }
 
     /**
-     * Whether the host has come to all that was acknowledged before, once it has answered that.
+     * Returns whether a response to this request proves that the host has applied all previously acknowledged writes.
      *
-     * @param transaction which this is the first request of
+     * @param transaction the transaction of which this is the first request
      */
     static boolean showsNewest(Request request, Transaction transaction) {
         List<SqlText> texts = SqlText.split(request.sql());
@@ -29,10 +29,10 @@ final class Effect {
     }
 
     /**
-     * Whether something of it may be kept, though no commit comes after it: false is certain.
+     * Returns whether the request may commit changes without a later commit call. There are no false negatives.
      *
-     * @param begun whether the open transaction certainly began with {@code BEGIN}: one that began with a savepoint is kept when that
-     *     is released
+     * @param begun whether the open transaction is known to have started with {@code BEGIN}; one that started with a
+     *     savepoint commits when that savepoint is released
      */
     static boolean mayLast(Request request, boolean inTransaction, boolean begun) {
         List<SqlText> texts = SqlText.split(request.sql());
@@ -40,7 +40,7 @@ final class Effect {
         boolean outlivesSavepoints = begun;
         for (int round = 0;
                 round < Math.min(2, request.parameters().size());
-                round++) { // the second begins where the first ends
+                round++) { // a second parameter set starts in the state that the first leaves
             for (SqlText text : texts) {
                 switch (text.verb()) {
                     case "BEGIN" -> {

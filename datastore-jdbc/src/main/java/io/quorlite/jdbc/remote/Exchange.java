@@ -8,8 +8,8 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call's way to the host, and its answer's way back. The call is sent once; what became of it may be asked again and again.
- * For one thread, which an interrupt does not free: it has the call cancelled.
+ * One call to the host and the retrieval of its response. The call is delivered at most once, but its result may be
+ * polled repeatedly. Not thread-safe. An interrupt sends a cancellation, and the thread keeps waiting for the response.
  */
 final class Exchange {
     private static final long PAUSE_MILLIS = 50;
@@ -27,7 +27,11 @@ final class Exchange {
     private long failingSinceNanos;
     private boolean interrupted;
 
-    /** @param timeoutMillis how long the answer is waited for; 0 is no limit */
+    /**
+     * Prepares one call.
+     *
+     * @param timeoutMillis how long to wait for the response; 0 for no limit
+     */
     Exchange(Carrier carrier, long session, long number, int timeoutMillis) {
         this.carrier = carrier;
         this.session = session;
@@ -37,11 +41,12 @@ final class Exchange {
     }
 
     /**
-     * The answer to {@code call}, or null where its session is not there: then it did nothing.
+     * Sends {@code call} and returns its response. Returns null if the host does not know the session, in which case
+     * the call had no effect.
      *
-     * @throws CarrierException if there is no answer to be had
-     * @throws SessionException if the host did not run it
-     * @throws MalformedMessageException if what came is none
+     * @throws CarrierException if the response cannot be obtained
+     * @throws SessionException if the host rejected the call without running it
+     * @throws MalformedMessageException if a reply is malformed
      */
     byte @Nullable [] run(byte[] call) throws CarrierException, SessionException {
         byte[] message = call;
@@ -66,7 +71,7 @@ final class Exchange {
         }
     }
 
-    /** Null where message or reply got lost, and another try is worth it. */
+    /** Sends a message and waits for its reply. Returns null if either was lost and the caller should retry. */
     private @Nullable Reply reply(byte[] message) throws CarrierException {
         try {
             Reply reply = Reply.decode(await(carrier.ask(message)));
@@ -87,7 +92,7 @@ final class Exchange {
         }
     }
 
-    /** Whether the answer is whole with it. */
+    /** Processes a reply, and returns whether the response is now complete. */
     private boolean isLast(Reply reply) throws CarrierException, SessionException {
         SessionException refusal = reply.refusal();
         if (refusal != null && !mayHaveArrived) {

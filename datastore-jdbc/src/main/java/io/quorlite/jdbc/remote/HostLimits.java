@@ -3,21 +3,22 @@ package io.quorlite.jdbc.remote;
 import java.time.Duration;
 
 /**
- * What all clients of a {@link SessionHost} together may take.
+ * The limits for all clients of a {@link SessionHost} together.
  *
- * @param sessionsMax sessions that are open at once; a call that would open another is refused
- * @param bytesMax calls that run, and answers that wait for their clients; beyond them only what ends a transaction is taken
- * @param idle after which a session of which nothing is heard ends, and its transaction is rolled back
+ * @param sessionsMax the maximum number of open sessions; a call that would open another is rejected
+ * @param bytesMax the memory for running calls and undelivered responses; above it, new statements are rejected, but
+ *     commits, rollbacks and fetches are accepted
+ * @param idle the time without messages after which a session is closed and its transaction rolled back
  */
 public record HostLimits(int sessionsMax, long bytesMax, Duration idle) {
     private static final int SESSIONS_MAX = 1_000;
 
-    /** Each may have a thread, while it works. */
+    /** The heap budgeted for each session, which may occupy a thread while it runs a call. */
     private static final int SESSION_BYTES = 512 << 10;
 
     private static final int SESSIONS_MIN = 32;
 
-    /** What suits this process as it stands: an eighth of the heap for what is said. */
+    /** Returns limits derived from this JVM's maximum heap, of which messages may use an eighth. */
     public static HostLimits ofThisProcess() {
         long heap = Runtime.getRuntime().maxMemory();
         long sessions = Math.max(SESSIONS_MIN, Math.min(SESSIONS_MAX, heap / SESSION_BYTES));

@@ -7,8 +7,8 @@ import io.quorlite.jdbc.session.SessionException;
 import io.quorlite.jdbc.session.SqlText;
 
 /**
- * What a host remembers of a session's writes, for {@code last_insert_rowid()} and {@code changes()}, and has forgotten where the
- * session had to begin anew: then these would answer 0. Not thread-safe.
+ * Tracks whether the host still knows a session's {@code last_insert_rowid()} and {@code changes()}. A session that had
+ * to be reopened loses both, and they would silently return 0. Not thread-safe.
  */
 final class HostMemory {
     private boolean inserted;
@@ -16,7 +16,7 @@ final class HostMemory {
     private boolean rowidForgotten;
     private boolean changesForgotten;
 
-    /** The session begins anew. */
+    /** Records that the session was reopened on the host. */
     void forget() {
         rowidForgotten |= inserted;
         changesForgotten |= changed;
@@ -24,7 +24,11 @@ final class HostMemory {
         changed = false;
     }
 
-    /** @throws SessionException if a text asks for what is forgotten */
+    /**
+     * Checks that a request does not depend on lost values.
+     *
+     * @throws SessionException if it calls a function whose value was lost
+     */
     void require(Request request) throws SessionException {
         if (!rowidForgotten && !changesForgotten) {
             return;
@@ -43,7 +47,7 @@ final class HostMemory {
         }
     }
 
-    /** That ran, or may have. */
+    /** Records a request that has run, or may have run. */
     void ran(Request request) {
         for (SqlText text : SqlText.split(request.sql())) {
             inserted |= text.inserts();
@@ -51,7 +55,7 @@ final class HostMemory {
         }
     }
 
-    /** What that gave. */
+    /** Records a successful request, whose writes set the values again. */
     void done(Request request, Results results) {
         rowidForgotten = rowidForgotten && !results.haveInserted(request.sql());
         changesForgotten =

@@ -10,9 +10,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** The sessions of one client of a {@link SessionHost}, by their ids. Thread-safe; nothing blocks. */
+/** The sessions of one client of a {@link SessionHost}, by session id. Thread-safe and non-blocking. */
 public final class HostedClient implements AutoCloseable {
-    /** Sessions that are remembered as over: a message of one may still be on its way, but not for that long. */
+    /** The number of closed session ids that are remembered, so that a delayed message does not reopen its session. */
     private static final int OVER_MAX = 1_000;
 
     private final SessionHost host;
@@ -32,7 +32,10 @@ public final class HostedClient implements AutoCloseable {
         this.host = host;
     }
 
-    /** The reply to a message. Never fails; completes on a thread that must not be blocked. */
+    /**
+     * Handles a message and returns the reply. The future never fails, and completes on a thread that must not be
+     * blocked.
+     */
     public CompletableFuture<byte[]> answer(byte[] message) {
         try {
             Ask ask = Ask.decode(message);
@@ -64,7 +67,10 @@ public final class HostedClient implements AutoCloseable {
         }
     }
 
-    /** Takes memory for a part of a message that is still coming; false where there is none left. */
+    /**
+     * Reserves memory for a part of a message that is still arriving. Returns false if the host's memory limit is
+     * reached.
+     */
     public boolean holds(int bytes) {
         if (host.isFull()) {
             return false;
@@ -73,7 +79,7 @@ public final class HostedClient implements AutoCloseable {
         return true;
     }
 
-    /** Gives it back. */
+    /** Releases memory reserved by {@link #holds}. */
     public void letGo(int bytes) {
         host.hold(-bytes);
     }
@@ -97,7 +103,10 @@ public final class HostedClient implements AutoCloseable {
         return reply(Reply.Kind.NO_SESSION);
     }
 
-    /** Null for one that is over: this comes late. */
+    /**
+     * Returns the session for a first call, creating it if necessary. Returns null if the call arrived after its
+     * session was closed.
+     */
     private @Nullable HostedSession open(Ask ask) throws SessionException {
         HostedSession known = find(ask.session());
         synchronized (over) {
@@ -108,7 +117,7 @@ public final class HostedClient implements AutoCloseable {
         host.opening();
         HostedSession session = new HostedSession(host, ask.database(), ask.create());
         sessions.put(ask.session(), session);
-        if (closed) { // meanwhile
+        if (closed) { // closed concurrently
             close();
         }
         return session;
@@ -121,7 +130,7 @@ public final class HostedClient implements AutoCloseable {
         }
     }
 
-    /** @param sinceNanos who said nothing since then is forgotten */
+    /** Closes the sessions that have received no message since {@code sinceNanos}. */
     void look(long sinceNanos) {
         sessions.forEach((id, session) -> {
             if (session.isIdleSince(sinceNanos)) {
@@ -130,7 +139,7 @@ public final class HostedClient implements AutoCloseable {
         });
     }
 
-    /** The client has gone: its sessions end, and roll back what is open. Idempotent. */
+    /** Closes all sessions and rolls back their transactions, after the client has disconnected. Idempotent. */
     @Override
     public void close() {
         closed = true;

@@ -17,19 +17,22 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One session at its host. One call runs at a time; its answer stays until the next one comes, or, if it is long, until it was told.
- * Thread-safe; nothing blocks but {@link #run}.
+ * The server side of one remote session. It runs one call at a time. A response is kept until the next call or, if it
+ * is large, until it has been sent. Thread-safe; only {@link #run} blocks.
  */
 final class HostedSession {
     private static final int ANSWER_BYTES_MAX = 64 << 20;
 
-    /** An answer that is no longer may be asked for again. */
+    /** The size up to which a response is kept after it was sent, so that the client can request it again. */
     private static final int KEPT_BYTES_MAX = 4 << 10;
 
-    /** SQLite forgets an interrupt that comes before it has begun. */
+    /**
+     * The interval at which a cancellation is repeated, because SQLite ignores an interrupt that arrives before the
+     * statement starts.
+     */
     private static final long CANCEL_AGAIN_MILLIS = 10;
 
-    /** Results that wait for their end. */
+    /** The maximum number of cursors that are queued to be closed. */
     private static final int UNWANTED_MAX = 100;
 
     private static final byte[] NOT_YET = new byte[0];
@@ -38,16 +41,16 @@ final class HostedSession {
     private final String database;
     private final boolean create;
     private volatile @Nullable Session session; // written by the thread that runs a call
-    private volatile boolean committing; // the same
-    private final Object using = new Object(); // taken before this one's own lock
+    private volatile boolean committing; // written by the thread that runs a call
+    private final Object using = new Object(); // lock order: before this object's own lock
 
     // guarded by this:
     private long last;
     private boolean running;
-    private @Nullable CompletableFuture<byte[]> answer; // to the last call
+    private @Nullable CompletableFuture<byte[]> answer; // the response to the last call
     private long heldBytes;
     private boolean cancelling;
-    private long cancelled; // before it came
+    private long cancelled; // a call that was cancelled before it arrived
     private final List<Long> unwanted = new ArrayList<>();
     private boolean closed;
     private long usedNanos;
@@ -59,7 +62,7 @@ final class HostedSession {
         this.usedNanos = host.nanos();
     }
 
-    /** Runs a call that has not come yet, and gives the reply to it. */
+    /** Starts a call unless it is a duplicate, and returns the reply to it. */
     CompletableFuture<byte[]> call(Ask ask, int bytes) throws SessionException {
         synchronized (this) {
             if (closed) {
@@ -72,7 +75,7 @@ final class HostedSession {
         return more(ask.number(), 0, ask.waitMillis());
     }
 
-    /** Under the lock. */
+    /** Starts a call on a session thread. The caller must hold this object's lock. */
     private void begin(Ask ask, int bytes) throws SessionException {
         if (running) {
             throw new SessionException(Condition.OTHER, "a session does one thing at a time, and is not done yet");
@@ -98,18 +101,20 @@ final class HostedSession {
         }
     }
 
-    /** Under the lock: what is held of the last call and its answer. */
+    /**
+     * Sets the memory charged to the host for the last call or its response. The caller must hold this object's lock.
+     */
     private void hold(long bytes) {
         host.hold(bytes - heldBytes);
         heldBytes = bytes;
     }
 
-    /** The reply to who has so many bytes of an answer. */
+    /** Returns the reply for a client that has received the first {@code have} bytes of a call's response. */
     synchronized CompletableFuture<byte[]> more(long number, int have, int waitMillis) {
         usedNanos = host.nanos();
         if (number > last) {
             if (!running) {
-                last = number; // should it still come
+                last = number; // so that the call is not run if it arrives later
                 answer = null;
                 hold(0);
             }
@@ -166,7 +171,7 @@ final class HostedSession {
         } catch (MalformedMessageException e) {
             return failed(new SessionException(Condition.REFUSED, String.valueOf(e.getMessage())));
         } catch (RuntimeException | Error e) {
-            // For want of memory, say. Without an answer its client would ask for ever.
+            // For example, out of memory. Without a response the client would poll forever.
             return failed(new SessionException(Condition.OUTCOME_UNKNOWN, "the database failed: " + e));
         }
     }
@@ -207,7 +212,7 @@ final class HostedSession {
     private Session open() throws SessionException {
         try {
             return host.databases().find(database, create).open();
-        } catch (IllegalArgumentException e) { // no database can have that name
+        } catch (IllegalArgumentException e) { // invalid database name
             throw new SessionException(Condition.NO_DATABASE, String.valueOf(e.getMessage()));
         }
     }
@@ -228,7 +233,10 @@ final class HostedSession {
         }
     }
 
-    /** Ends a result, as its client may say nothing else for long. Does nothing while a call runs: the next one says it again. */
+    /**
+     * Closes a cursor promptly, since the client's next call may be far off. Does nothing while a call is running,
+     * because the next call repeats the request.
+     */
     synchronized void discard(long cursor) {
         if (running || closed || unwanted.size() >= UNWANTED_MAX) {
             return;
@@ -257,7 +265,7 @@ final class HostedSession {
         }
     }
 
-    /** Ends a call that runs, or will when it comes. */
+    /** Cancels a running call, or marks a call that has not arrived yet as cancelled. */
     synchronized void cancel(long number) {
         if (number > last) {
             cancelled = number;
@@ -266,13 +274,13 @@ final class HostedSession {
         }
     }
 
-    /** Under the lock. */
+    /** Starts cancelling a call in the background. The caller must hold this object's lock. */
     private void beginCancelling(long number) {
         cancelling = true;
         try {
             host.threads().execute(() -> cancelUntilOver(number));
         } catch (RejectedExecutionException e) {
-            // the host closes, and ends all of them
+            // the host is closing, which ends all calls
         }
     }
 
@@ -286,7 +294,10 @@ final class HostedSession {
         }
     }
 
-    /** Whether the call still runs. It does not end meanwhile, so no other one is meant. */
+    /**
+     * Cancels the call if it is still running, and returns whether it is. The lock ensures that a later call is not hit
+     * instead.
+     */
     private synchronized boolean interrupts(long number) {
         Session open = session;
         if (running && last == number && open != null) {
@@ -295,12 +306,15 @@ final class HostedSession {
         return running && last == number;
     }
 
-    /** Whether its client has said nothing since then: it asks again and again for the answer to what runs. */
+    /**
+     * Returns whether the client has sent nothing since {@code nanos}. A client with a running call keeps polling, and
+     * so is not idle.
+     */
     synchronized boolean isIdleSince(long nanos) {
         return usedNanos - nanos < 0;
     }
 
-    /** Ends what runs, and rolls back what is open. */
+    /** Cancels the running call and rolls back the open transaction. */
     void close() {
         boolean runs;
         synchronized (this) {
@@ -310,7 +324,7 @@ final class HostedSession {
             closed = true;
             runs = running;
             if (runs) {
-                if (!committing) { // which its client wanted, and may hear of no more
+                if (!committing) { // let a commit finish, even if the client never learns its outcome
                     cancel(last);
                 }
             } else {
@@ -319,7 +333,7 @@ final class HostedSession {
             }
         }
         if (runs) {
-            return; // who runs it closes the session then
+            return; // the call's thread closes the session afterwards
         }
         try {
             host.threads().execute(this::closeSession);

@@ -1,6 +1,6 @@
 package io.quorlite.jdbc.remote;
 
-/** Bytes that are no message. */
+/** Thrown if a message cannot be decoded. */
 final class MalformedMessageException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -4,7 +4,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Reads what {@link MessageWriter} wrote. All methods throw a {@link MalformedMessageException} at the message's end. For one thread. */
+/**
+ * Reads the fields that {@link MessageWriter} writes. Reading past the end throws a {@link MalformedMessageException}.
+ * Not thread-safe.
+ */
 final class MessageReader {
     private final byte[] bytes;
     private int at;
@@ -23,7 +26,7 @@ final class MessageReader {
         }
     }
 
-    /** The next octet, which stays; 0 at the end. */
+    /** Returns the next byte without consuming it, or 0 at the end. */
     int next() {
         return left() == 0 ? 0 : bytes[at] & 0xff;
     }
@@ -62,14 +65,14 @@ final class MessageReader {
         return (int) value;
     }
 
-    /** How many elements follow: never more than there are bytes. */
+    /** Reads an element count, and checks that it does not exceed the number of remaining bytes. */
     int count() {
         int count = integer();
         require(count);
         return count;
     }
 
-    /** All that is left. */
+    /** Reads all remaining bytes. */
     byte[] rest() {
         return raw(left());
     }

@@ -4,7 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the fields of a message one after the other. For one thread. */
+/** Writes the fields of a message in sequence. Not thread-safe. */
 final class MessageWriter {
     static final int NULL = 0;
     static final int INTEGER = 1;
@@ -18,7 +18,11 @@ final class MessageWriter {
     private byte[] bytes = new byte[START_BYTES];
     private int length;
 
-    /** @param bytesMax beyond it a field is refused with a {@link TooLongException} */
+    /**
+     * Creates an empty message.
+     *
+     * @param bytesMax the maximum size; a write beyond it throws a {@link TooLongException}
+     */
     MessageWriter(int bytesMax) {
         this.bytesMax = bytesMax;
     }
@@ -38,7 +42,7 @@ final class MessageWriter {
         return this;
     }
 
-    /** Changes one that was written before. */
+    /** Overwrites the byte at offset {@code at}. */
     void replaceOctet(int at, int value) {
         bytes[at] = (byte) value;
     }
@@ -51,7 +55,7 @@ final class MessageWriter {
         return this;
     }
 
-    /** Short where it is small; negative ones take ten bytes. */
+    /** Writes a varint. A negative value takes ten bytes. */
     MessageWriter number(long value) {
         long rest = value;
         while ((rest & ~0x7fL) != 0) {
@@ -73,18 +77,18 @@ final class MessageWriter {
     }
 
     MessageWriter text(String text) {
-        if (text.length() > bytesMax - length) { // before it is turned into bytes
+        if (text.length() > bytesMax - length) { // fail before encoding an oversized string
             throw new TooLongException(bytesMax);
         }
         return blob(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** A text that may be missing. */
+    /** Writes a nullable string. */
     MessageWriter optional(@Nullable String text) {
         return text == null ? octet(0) : octet(1).text(text);
     }
 
-    /** One of SQLite's storage classes. */
+    /** Writes a value of one of SQLite's storage classes, with a type tag. */
     MessageWriter value(@Nullable Object value) {
         if (value == null) {
             return octet(NULL);

@@ -25,17 +25,21 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A session that a {@link SessionHost} keeps. What was sent is never sent again: where its answer is lost, and something of it may be kept,
- * the outcome is unknown; else it is a conflict, which is safe to repeat. Outside of transactions it outlives its host's forgetting it.
+ * The client side of a session that runs on a {@link SessionHost}. A call that may have arrived is never resent. If its
+ * response is lost and it may have committed, the outcome is reported as unknown; otherwise it is reported as a
+ * conflict, which is safe to retry. If the host drops the session outside a transaction, it is reopened automatically.
  *
- * <p>If the carrier has ended permanently, a retry cannot succeed. The session then closes itself and reports {@link
- * Condition#UNREACHABLE} instead of a conflict.
+ * <p>If the transport has ended permanently, a retry cannot succeed. The session then closes itself and reports
+ * {@link Condition#UNREACHABLE} instead of a conflict.
  */
 public final class RemoteSession implements Session {
-    /** A call under way. */
+    /** A call in flight. */
     private record Running(long session, long number) {}
 
-    /** When a statement's time is up, the host ends it and says so: that is worth a little more patience than a silent one. */
+    /**
+     * The time added to the network timeout for a statement with its own timeout, so that the host's timeout error can
+     * arrive first.
+     */
     private static final int LAST_WORD_MILLIS = 1_000;
 
     private final Carrier carrier;
@@ -45,18 +49,21 @@ public final class RemoteSession implements Session {
     private final HostMemory memory = new HostMemory();
     private volatile long id = newId();
     private long calls;
-    /** Cursors that came before this one's, which each host counts from the beginning. */
+    /** The offset added to the host's cursor ids, which restart whenever the session is reopened. */
     private long cursorsBefore;
 
     private long lastCursor;
-    /** A transaction that the host will hear of with the next call. */
+    /** A pending {@code BEGIN}, which is sent with the next call; null if there is none. */
     private @Nullable Transaction begun;
-    /** Whether the open transaction may have changed something. */
+    /** Whether the open transaction may have written. */
     private boolean changed;
-    /** Whether it began with {@link #begin}. */
+    /** Whether the open transaction was started by {@link #begin}. */
     private boolean declared;
 
-    /** Whether its host may be another one, which has yet to come to what the session has written or seen. */
+    /**
+     * Whether the session may have moved to another host, which may not yet have applied what the session wrote or
+     * read.
+     */
     private boolean elsewhere;
 
     private volatile @Nullable Running running;
@@ -66,10 +73,10 @@ public final class RemoteSession implements Session {
     private volatile boolean gaveUp;
 
     /**
-     * Reaches nobody yet.
+     * Creates a session without contacting the host.
      *
-     * @param carrier is closed with it
-     * @param create whether a database that is not there is made
+     * @param carrier the transport, which is closed with the session
+     * @param create whether to create the database if it does not exist
      */
     public RemoteSession(Carrier carrier, String database, boolean create) {
         this.carrier = carrier;
@@ -81,7 +88,11 @@ public final class RemoteSession implements Session {
         return ThreadLocalRandom.current().nextLong();
     }
 
-    /** @param timeoutMillis how long an answer is waited for; 0 is no limit */
+    /**
+     * Runs a call and decodes its response with {@code given}.
+     *
+     * @param timeoutMillis how long to wait for the response; 0 for no limit
+     */
     private <T> T call(Step step, int timeoutMillis, Function<MessageReader, T> given) throws SessionException {
         if (closed) {
             throw new SessionException(Condition.CLOSED, "the session is closed");
@@ -160,7 +171,7 @@ public final class RemoteSession implements Session {
             if (answer != null) {
                 return new MessageReader(answer);
             }
-            // forgotten there, or this is another member: the call did nothing
+            // The host dropped the session, or is a different member. The call had no effect.
             if (number == 1 || inTransaction && begun == null) {
                 throw new CarrierException(false, "the session ended at the other side");
             }
@@ -221,7 +232,7 @@ public final class RemoteSession implements Session {
         boolean mayLast = failure.mayHaveArrived()
                 && (step instanceof Commit && changed
                         || step instanceof Execute execute && Effect.mayLast(execute.request(), open, declared));
-        var unused = carrier.ask(Ask.close(id)); // what is open there need not wait for its end
+        var unused = carrier.ask(Ask.close(id)); // lets the host roll back now instead of at its idle timeout
         remember(step);
         renew();
         forget();
@@ -249,7 +260,7 @@ public final class RemoteSession implements Session {
                 Condition.UNREACHABLE, failure.getMessage() + "; the connection is closed" + outcome);
     }
 
-    /** There is no transaction any more. */
+    /** Clears the client's transaction state. */
     private void forget() {
         begun = null;
         changed = false;
@@ -286,7 +297,10 @@ public final class RemoteSession implements Session {
         return numbered(call(new Fetch(hosted, rows), 0, SessionAnswer::page));
     }
 
-    /** The host hears of it at once, as what it holds keeps others waiting, and with the next call, as a message may get lost. */
+    /**
+     * Closes a cursor. The host is notified at once, because the cursor holds resources that others need, and again
+     * with the next call, in case the message is lost.
+     */
     @Override
     public void discard(long cursor) {
         long hosted = atHost(cursor);
@@ -296,7 +310,7 @@ public final class RemoteSession implements Session {
         }
     }
 
-    /** The host hears of it with the next call. */
+    /** Begins a transaction lazily: the host is notified with the next call. */
     @Override
     public void begin(Transaction transaction) throws SessionException {
         if (closed) {

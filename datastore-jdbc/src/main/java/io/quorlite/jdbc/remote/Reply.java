@@ -4,26 +4,26 @@ import io.quorlite.jdbc.session.SessionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What comes back from the host, and its binary form.
+ * A reply from the session host, and its wire format.
  *
- * @param length of the whole answer
- * @param part of it, from the byte on that was asked for; empty for other kinds
+ * @param length the size of the whole response
+ * @param part a chunk of the response, starting at the requested offset; empty unless the kind is {@code ANSWER}
  */
 record Reply(Kind kind, int length, byte[] part, @Nullable SessionException refusal) {
-    /** An answer that is longer comes in parts: other messages have to pass. */
+    /** The chunk size of large responses, which lets other messages pass between the chunks. */
     static final int PART_BYTES = 512 << 10;
 
     enum Kind {
         ANSWER,
-        /** The call runs: ask again. */
+        /** The call is still running; the client should poll again. */
         RUNNING,
-        /** There is none of that id, or none any more: the message did nothing. */
+        /** The session id is unknown or the session has ended. The message had no effect. */
         NO_SESSION,
-        /** The call had not come when its client asked what became of it, and is not run any more. */
+        /** The call had not arrived when the client polled for it, and will never be run. */
         NEVER_CAME,
-        /** Its answer was told, and is not kept. */
+        /** The response was already sent, and is no longer stored. */
         GONE,
-        /** The call was not run. */
+        /** The call was rejected without being run. */
         REFUSED
     }
 
@@ -39,7 +39,7 @@ record Reply(Kind kind, int length, byte[] part, @Nullable SessionException refu
         return out.toBytes();
     }
 
-    /** The part of an answer behind its first {@code have} bytes. */
+    /** Encodes a reply with the chunk of a response that starts at offset {@code have}. */
     static byte[] answer(byte[] answer, int have) {
         int from = Math.min(have, answer.length);
         return new MessageWriter(PART_BYTES + Ask.HEAD_BYTES)
@@ -49,7 +49,11 @@ record Reply(Kind kind, int length, byte[] part, @Nullable SessionException refu
                 .toBytes();
     }
 
-    /** @throws MalformedMessageException if it makes no sense */
+    /**
+     * Decodes a reply.
+     *
+     * @throws MalformedMessageException if it is malformed
+     */
     static Reply decode(byte[] reply) {
         MessageReader in = new MessageReader(reply);
         int kind = in.octet();

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The binary form of what a session answers. */
+/** The wire format of a session's responses. */
 final class SessionAnswer {
     static final int IN_TRANSACTION = 1;
     static final int FAILED = 2;

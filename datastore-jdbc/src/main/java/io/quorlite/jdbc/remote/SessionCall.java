@@ -8,10 +8,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a session is asked in one go, and its binary form.
+ * One call on a remote session, and its wire format.
  *
- * @param discarded cursors that are not wanted any more
- * @param begin the transaction that begins with it; null for none
+ * @param discarded the cursors to close first
+ * @param begin the transaction to begin before the step; null if there is none
  */
 record SessionCall(List<Long> discarded, @Nullable Transaction begin, Step step) {
     private static final int EXECUTE = 1;
@@ -21,14 +21,14 @@ record SessionCall(List<Long> discarded, @Nullable Transaction begin, Step step)
     private static final int ROLLBACK = 5;
     private static final int PROBE = 6;
 
-    /** Sets of values of one call; a transaction has no room for more. */
+    /** The maximum number of parameter sets in a call, which is also the statement limit of a transaction. */
     static final int SETS_MAX = 100_000;
 
     private static final int IMMEDIATE = 1;
     private static final int READ_ONLY = 2;
     private static final int WITHOUT_KEYS = 1 << 2;
 
-    /** One call of a session. */
+    /** The operation that a call performs. */
     sealed interface Step {}
 
     record Execute(Request request) implements Step {}
@@ -41,10 +41,14 @@ record SessionCall(List<Long> discarded, @Nullable Transaction begin, Step step)
 
     record Rollback() implements Step {}
 
-    /** Whether the database answers. */
+    /** A check that the database responds. */
     record Probe(int timeoutMillis) implements Step {}
 
-    /** @throws TooLongException if it has more than so many bytes */
+    /**
+     * Encodes this call.
+     *
+     * @throws TooLongException if it exceeds {@code bytesMax}
+     */
     byte[] encode(int bytesMax) {
         MessageWriter out = new MessageWriter(bytesMax);
         out.octet(kind()).number(discarded.size());
@@ -101,12 +105,16 @@ record SessionCall(List<Long> discarded, @Nullable Transaction begin, Step step)
         out.octet(request.rowids() ? 1 : 0);
     }
 
-    /** Whether the call that is about to be read takes memory by what it does. */
+    /** Returns whether the next call executes SQL, and so may need much memory. Does not consume any input. */
     static boolean isExecute(MessageReader in) {
         return in.next() == EXECUTE;
     }
 
-    /** @throws MalformedMessageException if it makes no sense, or is of a kind that came later */
+    /**
+     * Decodes a call.
+     *
+     * @throws MalformedMessageException if it is malformed, or has a kind from a newer version
+     */
     static SessionCall decode(MessageReader in) {
         int kind = in.octet();
         List<Long> discarded = new ArrayList<>();
@@ -135,7 +143,7 @@ record SessionCall(List<Long> discarded, @Nullable Transaction begin, Step step)
         long flags = in.number();
         int level = in.integer();
         ReadLevel[] levels = ReadLevel.values();
-        // what a later version can do with less is done with more here
+        // An unknown read level from a newer client is served at the strongest level.
         ReadLevel reads = level < levels.length ? levels[level] : ReadLevel.LINEARIZABLE;
         return new Transaction((flags & IMMEDIATE) != 0, (flags & READ_ONLY) != 0, reads, (flags & WITHOUT_KEYS) == 0);
     }
@@ -144,7 +152,7 @@ record SessionCall(List<Long> discarded, @Nullable Transaction begin, Step step)
         String sql = in.text();
         List<@Nullable Object[]> sets = new ArrayList<>();
         int count = in.count();
-        if (count > SETS_MAX) { // which may be empty, and take more memory than they say
+        if (count > SETS_MAX) { // an empty set takes far more heap than message bytes
             throw new MalformedMessageException(count + " sets of values, and up to " + SETS_MAX + " are taken");
         }
         for (; count > 0; count--) {

@@ -14,24 +14,31 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
- * Keeps the sessions of clients elsewhere. Their calls run on threads of its own, which are there only while calls run. Thread-safe.
+ * The server for remote clients' sessions. Calls run on its own threads, which are started on demand and exit when
+ * idle. Thread-safe.
  */
 public final class SessionHost implements AutoCloseable {
     private static final long THREAD_IDLE_SECONDS = 10;
     private static final long CLOSE_SECONDS_MAX = 1;
 
-    /** A call, who cancels it, and who ends results: nobody waits for the thread of one who waits for him. */
+    /**
+     * One thread each for a call, its cancellation and closing cursors, so that none of them can wait for a thread that
+     * another one holds.
+     */
     private static final int THREADS_A_SESSION = 3;
 
-    /** Those that have answered and are not idle yet: the next call may be quicker, and must not be refused for that. */
+    /**
+     * Spare threads for those that have responded but are not back in the pool yet, so that a quick next call is not
+     * rejected.
+     */
     private static final int THREADS_RETURNING = 64;
 
-    /** Where sessions come from. */
+    /** The lookup of databases for new sessions. */
     public interface Databases {
         /**
-         * A database by its name. May block.
+         * Returns the database with this name. May block.
          *
-         * @param create whether one that is not there is made
+         * @param create whether to create the database if it does not exist
          */
         SessionSource find(String name, boolean create) throws SessionException;
     }
@@ -62,7 +69,7 @@ public final class SessionHost implements AutoCloseable {
                 LargeStack.threads("sql-session"));
     }
 
-    /** Somebody whose sessions end together. */
+    /** Registers a new client, whose sessions are closed together. */
     public HostedClient connect() {
         HostedClient client = new HostedClient(this);
         clients.add(client);
@@ -73,12 +80,12 @@ public final class SessionHost implements AutoCloseable {
         clients.remove(client);
     }
 
-    /** Sessions that are open. */
+    /** Returns the number of open sessions. */
     public int sessions() {
         return sessions.get();
     }
 
-    /** Ends sessions that are idle. To be called every now and then. */
+    /** Closes sessions that have exceeded the idle timeout. Should be called periodically. */
     public void look() {
         clients.forEach(
                 client -> client.look(nanoClock.getAsLong() - limits.idle().toNanos()));
@@ -118,7 +125,7 @@ public final class SessionHost implements AutoCloseable {
         return bytes.get() >= limits.bytesMax();
     }
 
-    /** Ends all sessions. Blocks for a second at most. */
+    /** Closes all sessions. Blocks for at most one second. */
     @Override
     public void close() {
         clients.forEach(HostedClient::close);

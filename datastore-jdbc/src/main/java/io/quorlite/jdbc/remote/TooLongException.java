@@ -1,6 +1,6 @@
 package io.quorlite.jdbc.remote;
 
-/** A message would be longer than one can be. */
+/** Thrown if a message would exceed its maximum size. */
 final class TooLongException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

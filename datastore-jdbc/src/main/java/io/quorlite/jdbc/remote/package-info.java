@@ -1,28 +1,30 @@
 /**
- * A session over a distance: {@link io.quorlite.jdbc.remote.RemoteSession} is the client's end, {@link
- * io.quorlite.jdbc.remote.SessionHost} the other, and a {@link io.quorlite.jdbc.remote.Carrier} takes bytes from one to the other.
+ * The protocol for remote sessions. {@link io.quorlite.jdbc.remote.RemoteSession} is the client side, {@link
+ * io.quorlite.jdbc.remote.SessionHost} is the server side, and a {@link io.quorlite.jdbc.remote.Carrier} is the
+ * transport between them. In the wire format below, {@code name:n} is a field of n bytes.
  *
  * <pre>
- * ask       format:1 = 1 | kind:1 | session:8 | number of the call(varint)
- *   CALL    wait ms(varint) | of the first: flags(varint; 1: makes a database that is not there), its name | call
- *   MORE    wait ms(varint) | bytes of the answer that have come(varint)
- *   CANCEL, CLOSE
- * reply     ANSWER length of all of it(varint) | a part    RUNNING    NO_SESSION    NEVER_CAME    GONE    REFUSED failure
+ * request   format:1 = 1 | kind:1 | session:8 | call number(varint)
+ *   CALL    wait ms(varint) | first call only: flags(varint; 1: create the database), database name | call
+ *   MORE    wait ms(varint) | response bytes received so far(varint)
+ *   CANCEL, CLOSE, DISCARD
+ * reply     ANSWER total length(varint) | chunk    RUNNING    NO_SESSION    NEVER_CAME    GONE    REFUSED failure
  *
- * call      kind:1 | cursors that are not wanted: count, each | begins a transaction(1) : its flags(varint), read level(varint)
- *   EXECUTE text | sets: count, each count and values | rows of a page | timeout ms | the transaction around it
- *   DESCRIBE text    FETCH cursor, rows    PROBE timeout ms    COMMIT    ROLLBACK
- * answer    flags:1 (1: a transaction is open, 2: failed) | failure, or what the call gives
- * failure   SQLState | SQLite's code(varint) | message
- * page      cursor | columns | rows: count, and the values of each
- * value     tag:1 (null, integer, real, text, blob) | integer(zigzag varint), real(8), length and bytes
+ * call      kind:1 | cursors to close: count, ids | begin transaction:1, then flags(varint), read level(varint)
+ *   EXECUTE SQL | parameter sets: count, each with count and values | page rows | timeout ms | transaction | rowids:1
+ *   DESCRIBE SQL    FETCH cursor, rows    PROBE timeout ms    COMMIT    ROLLBACK
+ * response  flags:1 (1: a transaction is open, 2: failed) | failure, or the call's result
+ * failure   SQLState | SQLite result code(varint) | message
+ * page      cursor | column count | row count | the values of each row
+ * value     tag:1 (null, integer, real, text, blob) | integer(zigzag varint), real(8), or length and bytes
  * </pre>
  *
- * <p><b>Once.</b> A call is sent once. Whose answer does not come asks what became of it; a call that has not come by then is not run any
- * more. Long answers come in parts, and one that takes its time has its client ask again, so no message waits for long.
+ * <p><b>At most once.</b> A call that may have arrived is never resent. A client that gets no response polls for it
+ * with {@code MORE}; a call that has not arrived by then is never run. Large responses are sent in chunks, and the
+ * client polls for slow ones, so no message waits long for its reply.
  *
- * <p><b>Other versions.</b> What is added to a message comes at its end, where those who do not know it do not look. A kind of call that is
- * not known is refused. SQLStates travel as text, so new ones arrive.
+ * <p><b>Compatibility.</b> New fields are appended to a message, and older versions ignore them. An unknown kind of
+ * call is rejected. SQLStates are sent as text, so new ones reach older clients.
  */
 @NullMarked
 package io.quorlite.jdbc.remote;

@@ -3,13 +3,15 @@ package io.quorlite.jdbc.session;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A column of a result. SQLite knows the type, table and constraints of those that come straight from a table.
+ * A result column. SQLite knows the type, table and constraints only for a column that is selected directly from a
+ * table.
  *
- * @param label what the statement calls it
- * @param declaredType as the table's {@code CREATE} has it, for example {@code VARCHAR(20)}; null for an expression, or where none was declared
- * @param table where it comes from; null for an expression
- * @param notNull whether its table forbids null
- * @param autoIncrement whether its table counts it up
+ * @param label the column's name or alias in the statement
+ * @param declaredType the type in the table's definition, for example {@code VARCHAR(20)}; null for an expression or an
+ *     untyped column
+ * @param table the source table; null for an expression
+ * @param notNull whether the column is declared {@code NOT NULL}
+ * @param autoIncrement whether the column is declared {@code AUTOINCREMENT}
  */
 public record Column(
         String label,

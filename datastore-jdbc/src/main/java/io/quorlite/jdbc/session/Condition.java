@@ -1,48 +1,52 @@
 package io.quorlite.jdbc.session;
 
-/** What can go wrong, by the SQLState and SQLite's code that programs go by. */
+/** The error conditions of a session, each with the SQLState and SQLite result code that applications see. */
 public enum Condition {
     UNIQUE("23505", 19),
     FOREIGN_KEY("23503", 19),
     NOT_NULL("23502", 19),
     CHECK("23514", 19),
-    /** Any other constraint, or what a trigger raised. */
+    /** Any other constraint violation, or an error raised by a trigger. */
     CONSTRAINT("23000", 19),
 
-    /** Another transaction was first, or the leader changed, or the database is busy. Nothing was kept; safe to repeat. */
+    /**
+     * The transaction conflicted with another, the leader changed, or the database is busy. It was rolled back and is
+     * safe to retry.
+     */
     CONFLICT("40001", 5),
-    /** The call was sent, and whether it took effect cannot be told. Never safe to take for a failure. */
+    /** The call was sent, and may or may not have taken effect. It must never be treated as a definite failure. */
     OUTCOME_UNKNOWN("08007", 0),
-    /** No member of the cluster could be reached, or it did not answer in time; nothing was kept. */
+    /** No member of the cluster could be reached or responded in time. Nothing was committed. */
     UNREACHABLE("08001", 0),
-    /** No database has that name, and none was to be made. */
+    /** The database does not exist, and creating it was not requested. */
     NO_DATABASE("3D000", 14),
-    /** The session is over. */
+    /** The session is closed. */
     CLOSED("08003", 0),
-    /** A transaction that ended by a failure was not rolled back by its client yet. */
+    /** A failure aborted the transaction, and the client has not rolled it back yet. */
     TRANSACTION_FAILED("25P02", 0),
-    /** A cursor whose transaction or session is over. */
+    /** The cursor is closed, for example because its transaction or session has ended. */
     CURSOR_ENDED("24000", 0),
 
-    /** Ended by its timeout or by {@link Session#cancel()}. */
+    /** The statement timed out or was cancelled by {@link Session#cancel()}. */
     CANCELLED("57014", 9),
     READ_ONLY("25006", 8),
-    /** The disk or the database's quota is full. */
+    /** The disk is full, or the database quota is reached. */
     NO_SPACE("53100", 13),
     NO_MEMORY("53200", 7),
-    /** A statement, value or transaction above a limit. */
+    /** A statement, value or transaction exceeds a size limit. */
     TOO_LARGE("54000", 18),
     /**
-     * What a replicated database does not do; the message names the way out. Of SQL's class for that, but not its usual {@code 0A000}:
-     * for that HikariCP closes the connection, and with it the transaction, which could go on.
+     * A replicated database does not support the operation; the message suggests an alternative. The SQLState is in the
+     * class "feature not supported", but is not the usual {@code 0A000}. For that state HikariCP closes the connection,
+     * although the transaction could continue.
      */
     REFUSED("0A500", 1),
     NOT_ALLOWED("42501", 23),
-    /** A statement that SQLite does not understand, or that names what is not there. */
+    /** The statement has a syntax error, or refers to an object that does not exist. */
     SYNTAX("42000", 1),
-    /** A value of a type that its column does not take. */
+    /** A value has a type that its column does not accept. */
     DATATYPE("22018", 20),
-    /** Other values than the statement has parameters. */
+    /** The supplied values do not match the statement's parameters. */
     PARAMETERS("07001", 25),
     DISK("58030", 10),
     CORRUPT("XX001", 11),
@@ -60,20 +64,20 @@ public enum Condition {
         return sqlState;
     }
 
-    /** SQLite's primary result code that goes with it; 0 where it is none of SQLite's. */
+    /** Returns the corresponding primary result code of SQLite, or 0 if there is none. */
     public int code() {
         return code;
     }
 
-    /** What SQLite's result code, primary or extended, says. */
+    /** Returns the condition for a primary or extended result code of SQLite. */
     public static Condition of(int sqliteCode) {
         return switch (sqliteCode) {
-            case 267 -> OTHER; // a virtual table's content, which clients can spoil: the file is whole
-            case 275 -> CHECK; // SQLITE_CONSTRAINT_CHECK and its kin, https://sqlite.org/rescode.html
+            case 267 -> OTHER; // SQLITE_CORRUPT_VTAB: clients can cause it, and the file is intact
+            case 275 -> CHECK; // extended SQLITE_CONSTRAINT codes: https://sqlite.org/rescode.html
             case 787 -> FOREIGN_KEY;
             case 1299 -> NOT_NULL;
-            case 1555, 2067, 2579 -> UNIQUE; // of the primary key, of an index, of the rowid
-            case 3091 -> DATATYPE; // of a STRICT table
+            case 1555, 2067, 2579 -> UNIQUE; // primary key, unique index, rowid
+            case 3091 -> DATATYPE; // in a STRICT table
             default -> ofPrimary(sqliteCode & 0xff);
         };
     }

@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A database's address: {@code jdbc:quorlite:embedded:NODE/DATABASE} in this process,
- * {@code jdbc:quorlite://HOST:PORT,HOST:PORT/DATABASE} over the network; {@code ?name=value&…} may follow.
+ * A parsed JDBC URL: {@code jdbc:quorlite:embedded:NODE/DATABASE} for a node in this process, or
+ * {@code jdbc:quorlite://HOST:PORT,HOST:PORT/DATABASE} over the network. Options may follow as {@code ?name=value&…}.
  *
  * @param embedded whether the node runs in this process
- * @param nodes the node's name, or the hosts that are tried
- * @param options from the URL, and what the program adds
+ * @param nodes the embedded node's name, or the addresses to try
+ * @param options the URL's options, merged with the application's connection properties
  */
 public record DatabaseUrl(boolean embedded, List<String> nodes, String database, Map<String, String> options) {
     public static final String PREFIX = "jdbc:quorlite:";
@@ -27,10 +27,10 @@ public record DatabaseUrl(boolean embedded, List<String> nodes, String database,
     }
 
     /**
-     * Reads a URL. What is wrong is told without quoting it: a part of a password may stand anywhere.
+     * Parses a URL. Error messages never quote it, because any part of a malformed URL may belong to a password.
      *
-     * @param more options that win over those of the URL
-     * @throws IllegalArgumentException with what is wrong
+     * @param more options that override those in the URL
+     * @throws IllegalArgumentException if the URL is malformed
      */
     public static DatabaseUrl parse(String url, Map<String, String> more) {
         boolean embedded = url.startsWith(EMBEDDED);
@@ -69,7 +69,7 @@ public record DatabaseUrl(boolean embedded, List<String> nodes, String database,
                 options);
     }
 
-    /** Without options, which may be secret. */
+    /** Returns the URL without its options, which may contain secrets. */
     @Override
     public String toString() {
         return (embedded ? EMBEDDED : REMOTE) + String.join(",", nodes) + "/" + database;
@@ -83,7 +83,7 @@ public record DatabaseUrl(boolean embedded, List<String> nodes, String database,
     private static String decode(String text) {
         try {
             return URLDecoder.decode(text, StandardCharsets.UTF_8);
-        } catch (IllegalArgumentException e) { // which quotes it
+        } catch (IllegalArgumentException e) { // not chained: its message quotes the input
             throw new IllegalArgumentException("the URL has a % without two hexadecimal digits; write " + ESCAPES);
         }
     }

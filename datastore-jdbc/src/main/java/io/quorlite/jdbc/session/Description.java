@@ -3,9 +3,9 @@ package io.quorlite.jdbc.session;
 import java.util.List;
 
 /**
- * What is known of a statement before it runs.
+ * The metadata of a statement that is available before it runs.
  *
- * @param parameters how many values it wants
- * @param columns what its rows have; empty where it gives none
+ * @param parameters the number of parameters
+ * @param columns the result columns; empty if the statement has no result set
  */
 public record Description(int parameters, List<Column> columns) {}

@@ -6,11 +6,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The statements of texts that came lately: programs run the same few over and over, and several parts ask for each. A text that
- * needs another's place takes it. Thread-safe, without a lock.
+ * A direct-mapped cache of SQL strings split into statements. Applications run the same few strings repeatedly, and
+ * several layers split each one. A hash collision evicts the older entry. Thread-safe and lock-free.
  */
 final class KnownTexts {
-    /** A power of two. */
+    /** The number of slots; must be a power of two. */
     private static final int COUNT = 256;
 
     private static final int LENGTH_MAX = 2 << 10;
@@ -24,7 +24,7 @@ final class KnownTexts {
         this.splitting = splitting;
     }
 
-    /** Not to be changed. */
+    /** Returns the statements of an SQL string. The list is shared and must not be modified. */
     List<SqlText> statements(String text) {
         if (text.length() > LENGTH_MAX) {
             return splitting.apply(text);

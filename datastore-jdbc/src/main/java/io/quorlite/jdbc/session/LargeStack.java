@@ -14,12 +14,14 @@ import org.jspecify.annotations.Nullable;
  * applications do not need this class. Thread-safe.
  */
 public final class LargeStack {
-    /** Address space; only the pages that a statement touches take memory, until the thread exits. */
+    /**
+     * The stack size. It only reserves address space: a page takes memory from its first use until the thread exits.
+     */
     private static final long STACK_BYTES = 64L << 20;
 
     private static final long IDLE_SECONDS = 10;
 
-    /** Has at most one busy thread for each waiting caller. */
+    /** The pool of large-stack threads. It is unbounded, but has at most one busy thread for each waiting caller. */
     private static final Executor POOL = new ThreadPoolExecutor(
             0, Integer.MAX_VALUE, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), threads("sql-stack"));
 
@@ -57,8 +59,9 @@ public final class LargeStack {
     }
 
     /**
-     * Runs {@code task} on a large stack and waits for it to end. If that takes another thread, the task must not need a lock that the caller holds.
-     * An interrupt of the caller is forwarded to the task, and stays set.
+     * Runs {@code task} on a large stack and waits for its result. The task may run on another thread, so it must not
+     * need a lock that the caller holds. An interrupt of the caller is forwarded to the task, and the caller's
+     * interrupt flag stays set.
      */
     public static <T, E extends Exception> T call(Task<T, E> task) throws E {
         if (isCurrent()) {

@@ -4,17 +4,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rows of a result.
+ * A page of result rows.
  *
- * @param rows one value a column, of SQLite's storage classes ({@link Session})
- * @param cursor where {@link Session#fetch} goes on; {@link #END} where there are no more. It ends with the transaction that the
- *     statement ran in, and outside of one with the last row, {@link Session#discard} or the session
+ * @param rows the rows, with one value for each column, in SQLite's storage classes (see {@link Session})
+ * @param cursor the cursor to pass to {@link Session#fetch}, or {@link #END} if no rows remain. A cursor closes after
+ *     its last row, on {@link Session#discard}, with the session, or with the transaction in which its statement ran
  */
 public record Page(List<@Nullable Object[]> rows, long cursor) {
-    /** The cursor of a last page. */
+    /** The cursor value of a result's last page. */
     public static final long END = 0;
 
-    /** Whether there are no more. */
+    /** Returns whether this is the result's last page. */
     public boolean last() {
         return cursor == END;
     }

@@ -4,9 +4,13 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** What the statements of a {@link Request} gave, in their order. Empty for a text without any. */
+/** The results of a {@link Request}'s statements, in execution order. Empty if the SQL string contains no statement. */
 public record Results(List<Result> all) {
-    /** Whether an {@code INSERT} of the text that gave them changed rows. */
+    /**
+     * Returns whether an {@code INSERT} or {@code REPLACE} changed any row.
+     *
+     * @param sql the SQL string that produced these results
+     */
     public boolean haveInserted(String sql) {
         List<SqlText> texts = SqlText.split(sql);
         return IntStream.range(0, all.size())
@@ -15,16 +19,18 @@ public record Results(List<Result> all) {
     }
 
     /**
-     * What one statement gave.
+     * The result of one statement.
      *
-     * @param rows null where it is none that gives rows; an {@code INSERT} with {@code RETURNING} gives rows and a count
-     * @param changes rows that an {@code INSERT}, {@code UPDATE} or {@code DELETE} changed itself, as SQLite's {@code changes()} counts them; else 0
-     * @param insertedRowid {@code last_insert_rowid()} after an {@code INSERT} or {@code REPLACE} that changed rows; else null, and where it
-     *     was not wanted: {@link Request#rowids}
+     * @param rows the result set, or null if the statement has none; an {@code INSERT} with {@code RETURNING} has both
+     *     rows and a count
+     * @param changes the number of rows that an {@code INSERT}, {@code UPDATE} or {@code DELETE} changed directly, as
+     *     counted by SQLite's {@code changes()}; otherwise 0
+     * @param insertedRowid {@code last_insert_rowid()} after an {@code INSERT} or {@code REPLACE} that changed rows;
+     *     otherwise null. May also be null if {@link Request#rowids} is false
      */
     public record Result(
             @Nullable Rows rows, long changes, @Nullable Long insertedRowid) {}
 
-    /** A result's columns and its first rows. */
+    /** A result set's columns and its first page of rows. */
     public record Rows(List<Column> columns, Page first) {}
 }

@@ -1,68 +1,68 @@
 package io.quorlite.jdbc.session;
 
 /**
- * One client's conversation with one database.
+ * One client's session with one database.
  *
- * <p>One thread at a time uses it; {@link #cancel()}, {@link #inTransaction()} and {@link #close()} may be called by any.
- * Values are of SQLite's five storage classes and nothing else: null, {@link Long}, {@link Double}, {@link String},
- * {@code byte[]}.
+ * <p>One thread at a time may use it, but any thread may call {@link #cancel()}, {@link #inTransaction()} and
+ * {@link #close()}. Values are limited to SQLite's five storage classes: null, {@link Long}, {@link Double},
+ * {@link String} and {@code byte[]}.
  *
- * <p><b>All or nothing.</b> What one {@link #execute} runs, several statements or one with many sets of parameters, takes
- * effect as a whole or not at all: outside of a transaction it is one, inside it is undone up to where it began.
+ * <p><b>Atomicity.</b> Each {@link #execute} is atomic, even with several statements or parameter sets. Outside a
+ * transaction it runs as one transaction. Inside a transaction, a failure rolls back to the start of the call.
  *
- * <p><b>Transactions.</b> {@link #begin}, {@link #commit} and {@link #rollback} do what the statements {@code BEGIN},
- * {@code COMMIT}, {@code END} and {@code ROLLBACK} do, which a text may have, too; savepoints are statements. A transaction
- * that conflicts with others or loses its leader ends by itself: the call that meets it fails with
- * {@link Condition#CONFLICT}, nothing of the transaction is kept, and {@link #inTransaction()} is false from then on.
+ * <p><b>Transactions.</b> {@link #begin}, {@link #commit} and {@link #rollback} are equivalent to the statements
+ * {@code BEGIN}, {@code COMMIT} (or {@code END}) and {@code ROLLBACK}, which may also be executed as SQL. Savepoints
+ * exist only as SQL. A transaction that conflicts with another or loses its leader is rolled back automatically. The
+ * call that detects this fails with {@link Condition#CONFLICT}, and {@link #inTransaction()} is false afterwards.
  */
 public interface Session extends AutoCloseable {
-    /** Runs a text; one result for each of its statements, set of parameters by set of parameters. */
+    /** Executes an SQL string. Returns one result for each statement and parameter set, ordered by parameter set. */
     Results execute(Request request) throws SessionException;
 
-    /** What a text's first statement wants and gives, without running it. */
+    /** Describes the parameters and columns of the first statement in {@code sql}, without running it. */
     Description describe(String sql) throws SessionException;
 
     /**
-     * The next rows of a result.
+     * Returns the next page of a result.
      *
-     * @param cursor from the page before
-     * @param rows how many at most; there are fewer where they are large
+     * @param cursor the cursor from the previous page
+     * @param rows the maximum number of rows; fewer are returned if they are large
      */
     Page fetch(long cursor, int rows) throws SessionException;
 
-    /** The rest of a result is not wanted. An unknown cursor is none too many. */
+    /** Closes a cursor. An unknown cursor is ignored. */
     void discard(long cursor);
 
-    /** Begins a transaction. What may be answered together with the next call, may also fail there. */
+    /** Begins a transaction. An implementation may defer this to the next call, which then reports any failure. */
     void begin(Transaction transaction) throws SessionException;
 
     /**
-     * Ends the transaction and keeps it; nothing to do where there is none.
+     * Commits the transaction, if one is open.
      *
-     * @throws SessionException with {@link Condition#CONFLICT}: nothing was kept, and it is safe to repeat; with
-     *     {@link Condition#OUTCOME_UNKNOWN}: it may have been kept, or still be
+     * @throws SessionException with {@link Condition#CONFLICT} if the transaction was rolled back and is safe to retry,
+     *     or with {@link Condition#OUTCOME_UNKNOWN} if it may have been committed or may still be
      */
     void commit() throws SessionException;
 
-    /** Ends the transaction and keeps nothing of it; nothing to do where there is none. */
+    /** Rolls back the transaction, if one is open. */
     void rollback() throws SessionException;
 
-    /** Whether a transaction is open, as of the last answer. Asks nobody. */
+    /** Returns whether a transaction is open, as of the last response. Does not contact the database. */
     boolean inTransaction();
 
     /**
-     * Ends what another thread runs here, which then fails with {@link Condition#CANCELLED}; its transaction goes on without
-     * that statement. Does nothing where nothing runs. What has come in runs, also before SQLite has begun with it.
+     * Cancels the call that another thread is running, if any. That call fails with {@link Condition#CANCELLED}, and
+     * its transaction remains open. A call counts as running as soon as it is received, even before SQLite starts it.
      */
     void cancel();
 
-    /** Whether the database answers within so many milliseconds; 0 is no limit. Never throws. */
+    /** Returns whether the database responds within the timeout, where 0 means no limit. Never throws. */
     boolean answers(int timeoutMillis);
 
     /**
-     * From now on the session closes itself where an answer takes longer; 0 is no limit. The call fails with {@link
-     * Condition#OUTCOME_UNKNOWN}, or {@link Condition#UNREACHABLE} where nothing of it is kept. For who is in the same process there is no
-     * network to wait for, and this does nothing.
+     * Sets the network timeout, where 0 means no limit. If a response takes longer, the session closes itself. The call
+     * then fails with {@link Condition#OUTCOME_UNKNOWN}, or with {@link Condition#UNREACHABLE} if it cannot have
+     * committed. Has no effect on an in-process session.
      */
     default void giveUpAfter(int millis) {}
 
@@ -74,7 +74,7 @@ public interface Session extends AutoCloseable {
         return false;
     }
 
-    /** Ends cursors, and rolls back what is open. Never throws, and may be called again. */
+    /** Closes all cursors and rolls back the open transaction. Idempotent; never throws. */
     @Override
     void close();
 }

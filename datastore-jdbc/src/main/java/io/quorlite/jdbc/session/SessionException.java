@@ -1,14 +1,15 @@
 package io.quorlite.jdbc.session;
 
-/** A call that a {@link Session} did not do. The message is SQLite's own where the failure is. */
+/** The failure of a {@link Session} call. For an error from SQLite, the message is SQLite's own. */
 public final class SessionException extends Exception {
     private final String sqlState;
     private final int code;
 
     /**
-     * As it came over a connection, possibly from a newer program: {@link Condition} has the states that are known here.
+     * Creates an exception from a raw SQLState, as received over the network. A newer server may send a state that
+     * {@link Condition} does not list.
      *
-     * @param code SQLite's primary result code; 0 where the failure is not SQLite's
+     * @param code SQLite's primary result code; 0 if the failure has none
      */
     public SessionException(String sqlState, int code, String message) {
         super(message);
@@ -20,7 +21,7 @@ public final class SessionException extends Exception {
         this(condition.sqlState(), condition.code(), message);
     }
 
-    /** What SQLite said, by its result code, primary or extended. */
+    /** Creates the exception for an SQLite error with a primary or extended result code. */
     public static SessionException ofSqlite(int resultCode, String message) {
         return new SessionException(Condition.of(resultCode).sqlState(), resultCode & 0xff, message);
     }
@@ -29,7 +30,7 @@ public final class SessionException extends Exception {
         return sqlState;
     }
 
-    /** SQLite's primary result code; 0 where the failure is not SQLite's. */
+    /** Returns SQLite's primary result code, or 0 if the failure has none. */
     public int code() {
         return code;
     }

@@ -2,12 +2,15 @@ package io.quorlite.jdbc.session;
 
 import org.jspecify.annotations.Nullable;
 
-/** Knows the databases of some URLs; the driver finds it with {@link java.util.ServiceLoader}. */
+/**
+ * A provider of databases for one kind of JDBC URL. The driver discovers providers with
+ * {@link java.util.ServiceLoader}.
+ */
 public interface SessionProvider {
     /**
-     * The database that a URL names; null where another provider has to be asked.
+     * Returns the database that a URL names, or null if this provider does not handle that kind of URL.
      *
-     * @throws SessionException where it is this one's, and cannot be reached
+     * @throws SessionException if this provider handles the URL, but it is invalid or its database cannot be reached
      */
     @Nullable SessionSource find(DatabaseUrl url) throws SessionException;
 }

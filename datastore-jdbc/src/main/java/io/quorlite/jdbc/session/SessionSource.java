@@ -1,9 +1,10 @@
 package io.quorlite.jdbc.session;
 
-/** One database, as its clients reach it. Any thread may ask for sessions, and each gets its own. */
+/** A factory of sessions for one database. Thread-safe; each {@link #open} returns a new session. */
 public interface SessionSource {
+    /** Opens a new session, which the caller must close. */
     Session open() throws SessionException;
 
-    /** The database's JDBC URL, without anything secret. */
+    /** Returns the database's JDBC URL, without credentials or other secrets. */
     String url();
 }

@@ -7,12 +7,13 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * One statement of a text that may have several. SQLite's JDBC driver runs the first and forgets the others, and does not
- * tell where it ended; so they are cut apart here, by the rules of {@code sqlite3_complete()}. Nothing else is parsed.
+ * One statement of an SQL string that may contain several. sqlite-jdbc runs only the first statement and does not
+ * report where it ended, so this class splits the string by the rules of {@code sqlite3_complete()}. It is not a full
+ * SQL parser.
  *
- * @param sql the statement without its semicolon, and without comments around it
- * @param verb its first word in upper case; behind {@code WITH}, the word that says what is done with it
- * @param returning whether it has {@code RETURNING}
+ * @param sql the statement without its semicolon and surrounding comments
+ * @param verb its first keyword in upper case; for {@code WITH}, the keyword of the main statement
+ * @param returning whether it has a {@code RETURNING} clause
  */
 public record SqlText(String sql, String verb, boolean returning) {
     private static final Set<String> BEHIND_WITH = Set.of("SELECT", "VALUES", "INSERT", "REPLACE", "UPDATE", "DELETE");
@@ -21,32 +22,37 @@ public record SqlText(String sql, String verb, boolean returning) {
 
     private static final KnownTexts KNOWN = new KnownTexts(text -> List.copyOf(new Splitter(text).split()));
 
-    /** Pragmas that tell of tables and the like. */
+    /** Matches the read-only pragmas that describe or check the schema. */
     private static final Pattern ASKING =
             Pattern.compile("^pragma\\s+(\\w+\\.)?\\w+_(x?info|list|check)\\b", Pattern.CASE_INSENSITIVE);
 
-    /** Whether {@code last_insert_rowid()} may be another after it. */
+    /** Returns whether this is an {@code INSERT} or {@code REPLACE}, which may change {@code last_insert_rowid()}. */
     public boolean inserts() {
         return verb.equals("INSERT") || verb.equals("REPLACE");
     }
 
-    /** Whether it changes rows, and could return them. */
+    /** Returns whether the statement modifies rows, and so could have a {@code RETURNING} clause. */
     public boolean changesRows() {
         return inserts() || verb.equals("UPDATE") || verb.equals("DELETE");
     }
 
-    /** Whether it can change nothing, as far as its words tell: true is certain. */
+    /** Returns whether the statement is read-only, judging by its keywords. There are no false positives. */
     public boolean onlyReads() {
         return READING.contains(verb)
                 || verb.equals("PRAGMA") && ASKING.matcher(sql).find();
     }
 
-    /** Whether it asks for {@code last_insert_rowid()}, which only the session knows that wrote. */
+    /**
+     * Returns whether the statement calls {@code last_insert_rowid()}, which only the session that wrote can evaluate.
+     */
     public boolean asksForRowid() {
         return calls(Set.of("LAST_INSERT_ROWID"));
     }
 
-    /** Whether it asks for {@code changes()} or {@code total_changes()}, which only the session knows that wrote. */
+    /**
+     * Returns whether the statement calls {@code changes()} or {@code total_changes()}, which only the session that
+     * wrote can evaluate.
+     */
     public boolean asksForChanges() {
         return calls(Set.of("CHANGES", "TOTAL_CHANGES"));
     }
@@ -63,12 +69,12 @@ public record SqlText(String sql, String verb, boolean returning) {
         return false;
     }
 
-    /** Whether it says that a transaction is to be kept. */
+    /** Returns whether this is a {@code COMMIT} or {@code END}. */
     public boolean commits() {
         return verb.equals("COMMIT") || verb.equals("END");
     }
 
-    /** Whether it undoes a whole transaction: behind {@code ROLLBACK TO} that goes on. */
+    /** Returns whether this is a {@code ROLLBACK} of the whole transaction, as opposed to {@code ROLLBACK TO}. */
     public boolean rollsBack() {
         if (!verb.equals("ROLLBACK")) {
             return false;
@@ -81,12 +87,12 @@ public record SqlText(String sql, String verb, boolean returning) {
         return whole;
     }
 
-    /** The statements of a text; none where it has only blanks and comments. */
+    /** Splits an SQL string into statements. Returns an empty list if it has only whitespace and comments. */
     public static List<SqlText> split(String text) {
         return KNOWN.statements(text);
     }
 
-    /** How far a {@code CREATE TRIGGER} is, whose semicolons end the statement only behind {@code ; END}. */
+    /** The splitter's state within a {@code CREATE TRIGGER}, which ends only at a semicolon after {@code ; END}. */
     private enum Trigger {
         NONE,
         INSIDE,
@@ -98,7 +104,7 @@ public record SqlText(String sql, String verb, boolean returning) {
         private final String text;
         private final SqlTokens tokens;
         private final List<SqlText> found = new ArrayList<>();
-        private int start = -1; // of the statement; negative before its first token
+        private int start = -1; // offset of the statement; negative before its first token
         private int end;
         private String verb = "";
         private boolean returning;

@@ -4,18 +4,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** The tokens of a text as SQLite sees them, without blanks and comments. What is not closed goes to the text's end. */
+/**
+ * A tokenizer for SQLite's SQL that skips whitespace and comments. An unterminated quote or comment extends to the end
+ * of the input.
+ */
 public final class SqlTokens {
     private final String text;
     private int start;
     private int end;
 
-    /** Begins before the first token. */
+    /** Creates a tokenizer that is positioned before the first token. */
     public SqlTokens(String text) {
         this.text = text;
     }
 
-    /** The first tokens of a text as they are written, {@code max} at most. */
+    /** Returns up to {@code max} leading tokens of {@code text}, exactly as written. */
     public static List<String> first(String text, int max) {
         SqlTokens tokens = new SqlTokens(text);
         List<String> first = new ArrayList<>();
@@ -25,13 +28,13 @@ public final class SqlTokens {
         return first;
     }
 
-    /** A token without its quotes, if it has any. */
+    /** Returns a token without its quotes, if it has any. */
     public static String unquoted(String token) {
         SqlTokens tokens = new SqlTokens(token);
         return tokens.next() ? tokens.name() : "";
     }
 
-    /** Goes to the next token; false where there is none. */
+    /** Advances to the next token. Returns false if there is none. */
     public boolean next() {
         start = end;
         while (start < text.length()) {
@@ -46,27 +49,27 @@ public final class SqlTokens {
         return false;
     }
 
-    /** Where the token begins. */
+    /** Returns the offset of the current token. */
     public int start() {
         return start;
     }
 
-    /** Behind its last character. */
+    /** Returns the offset just after the current token. */
     public int end() {
         return end;
     }
 
-    /** Whether the token is this one character, not quoted. */
+    /** Returns whether the current token is the single unquoted character {@code c}. */
     public boolean is(char c) {
         return end == start + 1 && text.charAt(start) == c;
     }
 
-    /** The token in upper case where it is a word that is not quoted; else empty. */
+    /** Returns the current token in upper case if it is an unquoted word, and otherwise an empty string. */
     public String word() {
         return isWord(text.charAt(start)) ? text.substring(start, end).toUpperCase(Locale.ROOT) : "";
     }
 
-    /** The token as a name, without its quotes. */
+    /** Returns the current token as an identifier, without its quotes. */
     public String name() {
         char quote = text.charAt(start);
         if (isWord(quote) || end - start < 2) {
@@ -76,7 +79,10 @@ public final class SqlTokens {
         return quote == '[' ? inside : inside.replace("" + quote + quote, "" + quote);
     }
 
-    /** Behind a blank or a comment that begins here; or here. */
+    /**
+     * Returns the offset after the whitespace character or comment at {@code at}, or {@code at} itself if there is
+     * none.
+     */
     private int skip(int at) {
         if (isBlank(text.charAt(at))) {
             return at + 1;
@@ -102,7 +108,7 @@ public final class SqlTokens {
         };
     }
 
-    /** Behind the closing quote; two together are one that is meant. */
+    /** Returns the offset after the closing quote. A doubled quote is an escaped quote. */
     private int quoted(char quote, int from) {
         int at = behind(String.valueOf(quote), from);
         while (at < text.length() && text.charAt(at) == quote) {
@@ -116,7 +122,10 @@ public final class SqlTokens {
         return at < 0 ? text.length() : at + closing.length();
     }
 
-    /** ASCII's blanks, and the mark that some editors put in front of a file; all else beyond ASCII belongs to words. */
+    /**
+     * Returns whether {@code c} is ASCII whitespace or a byte order mark. All other non-ASCII characters are word
+     * characters.
+     */
     private static boolean isBlank(char c) {
         return c == ' ' || c >= '\t' && c <= '\r' || c == '\ufeff';
     }

@@ -1,15 +1,17 @@
 package io.quorlite.jdbc.session;
 
 /**
- * How a transaction begins.
+ * The settings with which a transaction begins.
  *
- * @param immediate takes the writer at once instead of at the first write: it waits for its turn, and meets no conflict later
- * @param readOnly a write in it fails with {@link Condition#READ_ONLY}
- * @param reads what its reads, up to the first write, may have missed
- * @param foreignKeys whether they are checked and followed; without them it writes alone, as others count on them
+ * @param immediate whether to acquire the write lock at the start instead of at the first write; the transaction then
+ *     waits for other writers instead of conflicting with them
+ * @param readOnly whether writes fail with {@link Condition#READ_ONLY}
+ * @param reads the consistency level of the reads before the first write
+ * @param foreignKeys whether foreign keys are enforced; if not, the transaction is not batched with others, which rely
+ *     on them
  */
 public record Transaction(boolean immediate, boolean readOnly, ReadLevel reads, boolean foreignKeys) {
-    /** What SQLite's {@code BEGIN} begins. */
+    /** The default settings, equivalent to a plain {@code BEGIN} in SQLite. */
     public static final Transaction DEFERRED = new Transaction(false, false, ReadLevel.LINEARIZABLE, true);
 
     public Transaction(boolean immediate, boolean readOnly, ReadLevel reads) {
@@ -28,7 +30,10 @@ public record Transaction(boolean immediate, boolean readOnly, ReadLevel reads, 
         return new Transaction(immediate, readOnly, changed, foreignKeys);
     }
 
-    /** One that sees all that its session has made or seen, also on a member that was not asked before, unless that does not matter. */
+    /**
+     * Returns the settings to use after a session has moved to another member. Session reads become linearizable, so
+     * that they still see everything the session wrote or read.
+     */
     public Transaction elsewhere() {
         return reads == ReadLevel.SESSION ? reads(ReadLevel.LINEARIZABLE) : this;
     }
@@ -37,13 +42,13 @@ public record Transaction(boolean immediate, boolean readOnly, ReadLevel reads, 
         return new Transaction(immediate, readOnly, reads, changed);
     }
 
-    /** What a read may have missed of what others wrote. */
+    /** The consistency level of reads. */
     public enum ReadLevel {
-        /** Nothing that was acknowledged, anywhere, before the read began. */
+        /** A read sees every write that any member acknowledged before the read began. */
         LINEARIZABLE,
-        /** Others' latest writes, but none that this session made or saw. */
+        /** A read sees everything that this session has written or read, but may miss other sessions' latest writes. */
         SESSION,
-        /** What has not come to the member that answers. */
+        /** A read may miss any write that the serving member has not applied yet. */
         STALE
     }
 }

@@ -1,7 +1,6 @@
 /**
- * The port between JDBC and a replicated database: {@link io.quorlite.jdbc.session.Session}. What stands behind it, in
- * this process or at the other end of a connection, knows nothing of JDBC; what stands before it knows nothing of
- * consensus.
+ * The interface between JDBC and a replicated database: {@link io.quorlite.jdbc.session.Session}. Its implementations,
+ * whether in-process or remote, do not depend on JDBC, and its callers know nothing about consensus.
  */
 @NullMarked
 package io.quorlite.jdbc.session;

@@ -16,8 +16,9 @@ import java.util.TimeZone;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The moment that a value stands for. SQLite has no type for dates: an integer is milliseconds since 1970, a real the day
- * of the Julian calendar, a text a date, a time or both. What says nothing of a time zone is in the reader's.
+ * Conversions of SQLite values to dates and times. SQLite has no date type: an integer is read as milliseconds since
+ * 1970, a real as a Julian day number, and text as a date, a time or both. A real, or text without an offset, is
+ * interpreted in the caller's time zone.
  */
 public final class Moments {
     private static final TimeZone UTC = TimeZone.getTimeZone("UTC");
@@ -51,9 +52,9 @@ public final class Moments {
     private Moments() {}
 
     /**
-     * Null for null and for an empty text.
+     * Converts a value to a timestamp. Returns null for null or an empty string.
      *
-     * @throws DateTimeException for a text that is neither date nor time
+     * @throws DateTimeException if a string is neither a date nor a time
      */
     public static @Nullable Timestamp timestamp(@Nullable Object value, TimeZone zone) {
         if (value == null || value.equals("")) {
@@ -89,7 +90,9 @@ public final class Moments {
         return moment;
     }
 
-    /** What a clock on the reader's wall shows then; a text without time zone says it itself. */
+    /**
+     * Converts a value to a local date and time in the default time zone. Text without an offset is taken as written.
+     */
     public static @Nullable LocalDateTime local(@Nullable Object value) {
         if (value instanceof String text && !text.isEmpty()) {
             TemporalAccessor parsed = parse(text);
@@ -102,7 +105,7 @@ public final class Moments {
     }
 
     private static TemporalAccessor parse(String text) {
-        // SQLite writes a blank between date and time, ISO 8601 a T
+        // SQLite separates date and time with a space, and ISO 8601 with a T.
         boolean blank = text.length() > 10 && text.charAt(10) == ' ';
         return TEXT.parseBest(
                 blank ? text.substring(0, 10) + 'T' + text.substring(11) : text,

@@ -6,20 +6,20 @@ import java.math.MathContext;
 import java.math.RoundingMode;
 
 /**
- * A real as SQLite 3.53 and later write it: 17 digits, or fewer where those behind are a run of noughts or nines and the
- * shorter number is the same real. Java's own text has other digits, and {@code CAST(x AS TEXT)} should not differ from
- * {@code getString()}.
+ * Formats a real as SQLite 3.53 and later do: with 17 digits, or fewer if they end in a run of zeros or nines and the
+ * shorter number is the same double. Java's own formatting gives different digits, and {@code getString()} should match
+ * {@code CAST(x AS TEXT)}.
  */
 final class RealText {
     private static final int DIGITS = 17;
-    /** Where a run of noughts or nines has to have begun. */
+    /** The digit position by which a run of zeros or nines must start for the number to be shortened. */
     private static final int SHORT = 13;
 
     private RealText() {}
 
     static String of(double real) {
         if (real == 0) {
-            return "0.0"; // also the negative one
+            return "0.0"; // also for -0.0
         }
         if (Double.isInfinite(real)) {
             return real > 0 ? "Inf" : "-Inf";
@@ -35,9 +35,8 @@ final class RealText {
         long bits = Double.doubleToRawLongBits(real);
         int exponent = Math.max((int) (bits >>> 52), 1) - 1075; // real = significand * 2^exponent
         long significand = (bits & (1L << 52) - 1) | (real < Double.MIN_NORMAL ? 0 : 1L << 52);
-        // SQLite takes the power of ten from the binary exponent, which leaves 18 or 19 digits, and knows 64 bits of
-        // it;
-        // log10(2) is 78913 / 2^18, log2(10) is 108853 / 2^15
+        // SQLite derives the power of ten from the binary exponent, which leaves 18 or 19 digits, and uses 64 bits of
+        // that power. log10(2) is approximated by 78913 / 2^18, and log2(10) by 108853 / 2^15.
         int scale = DIGITS - ((exponent + 63 - Long.numberOfLeadingZeros(significand)) * 78913 >> 18);
         int log = scale * 108853 >> 15;
         BigInteger power = scale < 0

@@ -11,8 +11,8 @@ import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * SQLite's conversions between its storage classes, as {@code sqlite3_column_int64()} and its kin make them: a text is the
- * number that it begins with, and bytes are text.
+ * Conversions between SQLite's storage classes, matching {@code sqlite3_column_int64()} and related functions. Text
+ * converts to the number at its start, and a blob is treated as text.
  */
 public final class Storage {
     private Storage() {}
@@ -22,7 +22,7 @@ public final class Storage {
             return number;
         }
         if (value instanceof Double real) {
-            return real.longValue(); // what is too large becomes the largest, in SQLite, too
+            return real.longValue(); // saturates on overflow, as SQLite does
         }
         String text = toText(value);
         return text == null ? 0 : integerAtStart(text);
@@ -57,7 +57,7 @@ public final class Storage {
         return text == null ? null : text.getBytes(StandardCharsets.UTF_8);
     }
 
-    /** What a program's value is stored as. Dates are milliseconds since 1970, as sqlite-jdbc has it. */
+    /** Converts a Java value to a storage class. Dates become milliseconds since 1970, as in sqlite-jdbc. */
     public static @Nullable Object of(@Nullable Object value) throws SQLException {
         if (value == null || value instanceof String || value instanceof Long || value instanceof Double) {
             return value;
@@ -89,7 +89,7 @@ public final class Storage {
         return value instanceof Reader reader ? read(reader, Long.MAX_VALUE) : value.toString();
     }
 
-    /** At most so many bytes of a stream. */
+    /** Reads up to {@code length} bytes from a stream. Returns null for a null stream. */
     public static byte @Nullable [] read(@Nullable InputStream stream, long length) throws SQLException {
         try {
             return stream == null ? null : stream.readNBytes((int) Math.min(length, Integer.MAX_VALUE));
@@ -98,7 +98,7 @@ public final class Storage {
         }
     }
 
-    /** At most so many characters of a reader. */
+    /** Reads up to {@code length} characters from a reader. Returns null for a null reader. */
     public static @Nullable String read(@Nullable Reader reader, long length) throws SQLException {
         if (reader == null) {
             return null;

@@ -1,6 +1,7 @@
 /**
- * What a value of SQLite is in Java, and the other way round. SQLite stores null, integers, reals, text and bytes, and gives
- * each as whatever is asked for; {@link io.quorlite.jdbc.value.Storage} knows how, so that a result needs no SQLite where it is read.
+ * Conversions between SQLite values and Java values. SQLite stores nulls, integers, reals, text and blobs, and converts
+ * each to the requested type. {@link io.quorlite.jdbc.value.Storage} reproduces these conversions, so that a client
+ * needs no SQLite library to read results.
  */
 @NullMarked
 package io.quorlite.jdbc.value;

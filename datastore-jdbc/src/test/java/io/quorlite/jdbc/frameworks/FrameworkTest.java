@@ -5,10 +5,13 @@ import io.quorlite.jdbc.session.SqliteDatabase;
 import io.quorlite.testing.SingleJdk;
 import java.nio.file.Path;
 
-/** What a framework does every day. On plain SQLite here; a module above does the same on members of a cluster. */
+/**
+ * A base class for tests of a framework's everyday operations. They run on plain SQLite here, and on a cluster in the
+ * test kit's module.
+ */
 @SingleJdk
 public abstract class FrameworkTest {
-    /** A database without tables. */
+    /** Returns an empty database. */
     protected SessionSource database(Path temp) {
         return new SqliteDatabase(temp.resolve("test.db"));
     }

@@ -42,7 +42,7 @@ public class HibernateTest extends FrameworkTest {
         String name;
     }
 
-    /** The same table after a release that knows more. */
+    /** The same table as {@code Person}, with the columns that a later release adds. */
     @Entity
     @Table(name = "person")
     static class Customer {
@@ -76,7 +76,7 @@ public class HibernateTest extends FrameworkTest {
     }
 
     @Test
-    void updatesTheSchemaAndKeepsEntities(@TempDir Path temp) {
+    void updatesSchemaAndPersistsEntities(@TempDir Path temp) {
         DataSource database = new QuorliteDataSource(database(temp));
         try (SessionFactory first = factory(database, Person.class, "update")) {
             Person person = new Person();

@@ -44,7 +44,7 @@ public class HikariTest extends FrameworkTest {
     }
 
     @Test
-    void rollsBackWhatWasLeftOpenAndDropsBrokenConnections(@TempDir Path temp) throws SQLException {
+    void rollsBackOpenTransactionsAndEvictsBrokenConnections(@TempDir Path temp) throws SQLException {
         FailingDatabase database = new FailingDatabase(database(temp));
         try (HikariDataSource pool = pool(database)) {
             try (Connection connection = pool.getConnection();
@@ -61,7 +61,7 @@ public class HikariTest extends FrameworkTest {
                     Statement statement = connection.createStatement()) {
                 statement.execute("INSERT INTO t VALUES (1)");
                 assertThatThrownBy(connection::createBlob).isInstanceOf(SQLFeatureNotSupportedException.class);
-                connection.rollback(); // on a connection that was dropped it would fail
+                connection.rollback(); // would fail if the pool had evicted the connection
             }
 
             database.failNext("commit", Condition.CONFLICT);

@@ -36,7 +36,7 @@ public class JdbiTest extends FrameworkTest {
     }
 
     @Test
-    void bindsReadsAndGivesKeys() {
+    void bindsAndReadsValuesAndReturnsGeneratedKeys() {
         UUID uuid = new UUID(1, 2);
         Instant at = Instant.ofEpochMilli(1_580_702_706_789L);
         jdbi.useHandle(handle -> {
@@ -67,7 +67,7 @@ public class JdbiTest extends FrameworkTest {
     }
 
     @Test
-    void goesBackToSavepointsAndRepeatsConflicts() {
+    void rollsBackToSavepointsAndRetriesConflicts() {
         jdbi.useTransaction(handle -> {
             handle.execute("INSERT INTO t(name) VALUES ('kept')");
             handle.savepoint("here");

@@ -51,7 +51,7 @@ public class LiquibaseTest extends FrameworkTest {
     }
 
     @Test
-    void changesTablesOnce(@TempDir Path temp) throws Exception {
+    void appliesChangeSetsOnce(@TempDir Path temp) throws Exception {
         Files.writeString(temp.resolve("changes.yaml"), CHANGES);
         try (Connection connection = new QuorliteDataSource(database(temp)).getConnection()) {
             JdbcConnection wrapped = new JdbcConnection(connection);

@@ -4,19 +4,19 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 
-/** Takes messages to a host in the same process, and loses those that a test wants to be lost. */
+/** An in-process transport to a session host that loses or delays messages as the test directs. */
 final class DirectCarrier implements Carrier {
     static final int MESSAGE_BYTES_MAX = 1 << 20;
 
-    /** What becomes of a message. */
+    /** The simulated outcome of sending a message. */
     enum Fate {
         DELIVERED,
-        /** It is certain that it was not sent. */
+        /** The message is not sent, and the sender knows that. */
         NOT_SENT,
-        /** It never comes, and its sender cannot know. */
+        /** The message never arrives, and the sender cannot know that. */
         LOST,
         REPLY_LOST,
-        /** It comes when the test wants it to. */
+        /** The message is held until {@code deliverLate()}, and the sender treats it as lost. */
         LATE
     }
 
@@ -29,20 +29,24 @@ final class DirectCarrier implements Carrier {
     private boolean endsAtFirstLoss;
     private boolean ended;
 
-    /** @param waitMillis after which a call that runs is asked for again */
+    /**
+     * Creates a transport that delivers all messages.
+     *
+     * @param waitMillis the interval at which a running call is polled
+     */
     DirectCarrier(HostedClient host, int patienceMillis, int waitMillis) {
         this.host = host;
         this.patienceMillis = patienceMillis;
         this.waitMillis = waitMillis;
     }
 
-    /** Of the next messages, in their order. */
+    /** Sets the fates of the next messages, in order. */
     synchronized void next(Fate... next) {
         fates.clear();
         fates.addAll(java.util.List.of(next));
     }
 
-    /** Of all from now on. */
+    /** Sets the default fate of all further messages. */
     synchronized void always(Fate fate) {
         otherwise = fate;
     }

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A JDBC connection whose transport has ended reports an SQLState of class 08 and is closed. */
+/** Tests that a JDBC connection whose transport has ended reports an SQLState of class 08 and is closed. */
 @Timeout(60)
 @SafetyVerdict
 class LostConnectionTest {
@@ -86,7 +86,7 @@ class LostConnectionTest {
         "false, INSERT INTO t VALUES (1), NOT_SENT,   08001, 08003",
         "false, INSERT INTO t VALUES (1), REPLY_LOST, 08001, 08003"
     })
-    void statementClosesConnection(boolean autoCommit, String sql, Fate fate, String first, String later)
+    void failedStatementClosesConnection(boolean autoCommit, String sql, Fate fate, String first, String later)
             throws SQLException {
         connection.setAutoCommit(autoCommit);
         carrier.endAtFirstLoss();
@@ -108,7 +108,7 @@ class LostConnectionTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void rollbackFails(boolean inTransaction) throws SQLException {
+    void rollbackFailsAndClosesConnection(boolean inTransaction) throws SQLException {
         connection.setAutoCommit(false);
         if (inTransaction) {
             statement.execute("INSERT INTO t VALUES (1)");

@@ -33,14 +33,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Nothing is done twice, and what may have been done is never told as failed. */
+/** Tests that lost messages never cause a call to run twice, or a possibly committed call to be reported as failed. */
 @RealTime
 @SafetyVerdict
 class LostMessagesTest {
     private static final Duration IDLE = Duration.ofMinutes(5);
     private static final int SESSIONS_MAX = 3;
 
-    /** Long enough for another try, or several. */
+    /** A retry period that is long enough for several retries. */
     private static final int PATIENCE_MILLIS = 2_000;
 
     private static final String ENDLESS =
@@ -92,7 +92,7 @@ class LostMessagesTest {
 
     @ParameterizedTest
     @EnumSource(value = Fate.class, names = "DELIVERED", mode = EnumSource.Mode.EXCLUDE)
-    void aCommitIsKeptOrNotAsItsClientIsTold(Fate fate) throws SessionException {
+    void lostCommitIsUnknownUnlessNeverSent(Fate fate) throws SessionException {
         DirectCarrier line = line(0);
         try (RemoteSession session = session(line)) {
             session.begin(Transaction.DEFERRED);
@@ -105,7 +105,7 @@ class LostMessagesTest {
     }
 
     @Test
-    void anAnswerThatGotLostIsAskedForAgain() throws SessionException {
+    void lostResponseIsRequestedAgain() throws SessionException {
         DirectCarrier line = line(PATIENCE_MILLIS);
         try (RemoteSession session = session(line)) {
             session.begin(Transaction.DEFERRED);
@@ -120,7 +120,7 @@ class LostMessagesTest {
     }
 
     @Test
-    void whatComesAfterItWasAskedForDoesNothing() throws SessionException {
+    void callArrivingAfterItsPollIsNotRun() throws SessionException {
         DirectCarrier line = line(PATIENCE_MILLIS);
         try (RemoteSession session = session(line)) {
             assertThat(value(session, "SELECT 1")).isEqualTo(1L);
@@ -132,7 +132,7 @@ class LostMessagesTest {
     }
 
     @Test
-    void outsideOfTransactionsOnlyWritesAreInDoubt() throws SessionException {
+    void onlyWritesHaveUnknownOutcomeInAutoCommit() throws SessionException {
         DirectCarrier line = line(0);
         try (RemoteSession session = session(line)) {
             line.next(Fate.REPLY_LOST);
@@ -147,7 +147,7 @@ class LostMessagesTest {
     }
 
     @Test
-    void aStatementLostInATransactionEndsIt() throws SessionException {
+    void lostStatementAbortsItsTransaction() throws SessionException {
         DirectCarrier line = line(0);
         try (RemoteSession session = session(line)) {
             session.begin(Transaction.DEFERRED);
@@ -161,7 +161,7 @@ class LostMessagesTest {
     }
 
     @Test
-    void whatBeganWithASavepointIsKeptWhenThatIsReleased() throws SessionException {
+    void lostReleaseIsUnknownOnlyIfSavepointBeganTransaction() throws SessionException {
         DirectCarrier line = line(0);
         try (RemoteSession session = session(line)) {
             for (String sql : List.of("SAVEPOINT s", "INSERT INTO t VALUES (1)")) {
@@ -180,7 +180,7 @@ class LostMessagesTest {
     }
 
     @Test
-    void whoIsIdleIsForgottenAndDoesNotNoticeOutsideOfTransactions() throws SessionException {
+    void idleSessionIsReopenedUnlessInTransaction() throws SessionException {
         try (RemoteSession idle = session(line(0));
                 RemoteSession inTransaction = session(line(0))) {
             assertThat(value(idle, "SELECT 1")).isEqualTo(1L);
@@ -198,14 +198,14 @@ class LostMessagesTest {
     }
 
     @Test
-    void clientsThatGoLeaveNothingBehind() throws SessionException {
+    void clientDisconnectRollsBackAndClosesItsSessions() throws SessionException {
         HostedClient client = host.connect();
         RemoteSession gone = session(new DirectCarrier(client, 0, 60_000));
         gone.begin(Transaction.DEFERRED);
         gone.execute(Request.of("INSERT INTO t VALUES (1)"));
         client.close();
         assertThat(host.sessions()).isZero();
-        direct.execute(Request.of("INSERT INTO t VALUES (2)")); // waits for the other's end
+        direct.execute(Request.of("INSERT INTO t VALUES (2)")); // waits for the other session's rollback
         fails(Condition.CONFLICT, gone::commit);
         assertThat(rows()).isEqualTo(1);
     }
@@ -223,9 +223,9 @@ class LostMessagesTest {
                 .cursor();
     }
 
-    /** Its host lost its power, and nothing tells so. */
+    /** The client's machine lost power, so no disconnect is signalled. */
     @Test
-    void whatAVanishedClientAskedForEnds() throws Exception {
+    void cancelsCallOfVanishedClient() throws Exception {
         HostedClient client = host.connect();
         CompletableFuture<byte[]> answer = client.answer(call(7, 1, ENDLESS));
         nanos.addAndGet(IDLE.toNanos());
@@ -240,9 +240,9 @@ class LostMessagesTest {
         assertThat(reply.kind()).as("it ended before anybody waited too long").isEqualTo(Reply.Kind.ANSWER);
     }
 
-    /** It would ask for the answer for ever. */
+    /** Without a response the client would poll forever. */
     @Test
-    void aClientHearsOfItsHostsWantOfMemory() throws Exception {
+    void reportsHostOutOfMemoryAsUnknownOutcome() throws Exception {
         SessionSource exhausted = new SessionSource() {
             @Override
             public Session open() {
@@ -264,7 +264,7 @@ class LostMessagesTest {
     }
 
     @Test
-    void aResultDoesNotGoOnAsAnother() throws SessionException {
+    void staleCursorIsNotConfusedWithNewCursor() throws SessionException {
         try (RemoteSession session = session(line(0))) {
             long old = cursor(session, "VALUES (1), (2)");
             forgetIdle();
@@ -276,7 +276,9 @@ class LostMessagesTest {
         }
     }
 
-    /** The same, telling what one of its sessions' methods is given first. */
+    /**
+     * Wraps a database, and passes the first argument of each call of the session method {@code name} to {@code given}.
+     */
     private static SessionSource noting(SessionSource database, String name, Consumer<Object> given) {
         return new SessionSource() {
             @Override
@@ -299,7 +301,7 @@ class LostMessagesTest {
     }
 
     @Test
-    void aResultThatIsNotWantedEndsWithoutAnotherCall() throws Exception {
+    void discardClosesCursorWithoutAnotherCall() throws Exception {
         List<Long> ended = new CopyOnWriteArrayList<>();
         SessionSource database = new SqliteDatabase(temp.resolve("test.db"));
         try (SessionHost watched = new SessionHost(
@@ -318,9 +320,9 @@ class LostMessagesTest {
         }
     }
 
-    /** It goes on at another one, maybe, which has yet to come to what the session wrote. */
+    /** The session may continue on another host, which has not yet applied the session's writes. */
     @Test
-    void whoIsForgottenByItsHostSeesItsOwnWritesStill() throws SessionException {
+    void reopenedSessionUpgradesReadsToSeeItsOwnWrites() throws SessionException {
         List<ReadLevel> levels = new CopyOnWriteArrayList<>();
         SessionSource database = noting(
                 new SqliteDatabase(temp.resolve("test.db")),
@@ -343,7 +345,7 @@ class LostMessagesTest {
     }
 
     @Test
-    void whatTheHostForgotOfWritesIsNotAnsweredWithZero() throws SessionException {
+    void rejectsLastInsertRowidAndChangesAfterReopen() throws SessionException {
         try (RemoteSession session = session(line(0))) {
             assertThat(value(session, "SELECT last_insert_rowid()")).isEqualTo(0L);
             forgetIdle();
@@ -363,7 +365,7 @@ class LostMessagesTest {
     }
 
     @Test
-    void thereAreOnlySoManySessions() throws SessionException {
+    void enforcesSessionLimit() throws SessionException {
         List<RemoteSession> open = List.of(session(line(0)), session(line(0)), session(line(0)));
         for (RemoteSession session : open) {
             assertThat(value(session, "SELECT 1")).isEqualTo(1L);
@@ -378,7 +380,7 @@ class LostMessagesTest {
     }
 
     @Test
-    void longAnswersComeInPartsAndLongCallsAreRefused() throws SessionException {
+    void chunksLargeResponsesAndRejectsOversizedCalls() throws SessionException {
         try (RemoteSession session = session(line(0))) {
             int length = 3 * Reply.PART_BYTES + 1;
             assertThat((byte[]) value(session, "SELECT zeroblob(" + length + ")"))
@@ -391,7 +393,7 @@ class LostMessagesTest {
     }
 
     @Test
-    void aCancelMayComeBeforeItsCall() throws Exception {
+    void cancelMayArriveBeforeItsCall() throws Exception {
         HostedClient client = host.connect();
         try (RemoteSession session = session(new DirectCarrier(client, 0, 60_000))) {
             long id = 7;

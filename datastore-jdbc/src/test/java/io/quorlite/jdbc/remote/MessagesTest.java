@@ -61,7 +61,7 @@ class MessagesTest {
     }
 
     @Test
-    void callsArriveAsTheyWere() {
+    void callsRoundTrip() {
         Transaction transaction = new Transaction(true, true, ReadLevel.STALE);
         Request request =
                 new Request("SELECT ?", List.of(VALUES, new Object[0], new Object[] {5L}), 7, 9, transaction, false);
@@ -87,7 +87,7 @@ class MessagesTest {
     }
 
     @Test
-    void answersArriveAsTheyWere() {
+    void responsesRoundTrip() {
         Page page = new Page(List.of(VALUES, VALUES), 5);
         Results results = new Results(
                 List.of(new Result(new Rows(COLUMNS, page), 3, -7L), new Result(null, Long.MAX_VALUE, null)));
@@ -116,14 +116,14 @@ class MessagesTest {
     }
 
     @Test
-    void whatLaterVersionsAddIsReadOver() {
+    void ignoresTrailingFieldsFromNewerVersions() {
         byte[] call = new SessionCall(List.of(), null, new SessionCall.Describe("x")).encode(1 << 10);
         byte[] longer = Arrays.copyOf(call, call.length + 5);
         assertThat(SessionCall.decode(new MessageReader(longer)).step()).isEqualTo(new SessionCall.Describe("x"));
     }
 
     @Test
-    void whatNobodyUnderstandsIsRefusedAndHarmsNobody() {
+    void rejectsUnknownAndCorruptMessagesWithoutFailing() {
         try (SessionHost host = new SessionHost(
                 (name, create) -> {
                     throw new SessionException(Condition.UNREACHABLE, "there is none");

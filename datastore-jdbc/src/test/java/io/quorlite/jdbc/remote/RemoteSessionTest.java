@@ -9,7 +9,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A session at the other end of a line is no other than one in the process. */
+/** Runs the session contract against a remote session, which must behave like an in-process one. */
 class RemoteSessionTest extends SessionContract {
     @TempDir
     private Path temp;

@@ -20,7 +20,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Who has set a limit does not wait for a host that takes everything and says nothing, and is told the truth of what it sent. */
+/**
+ * Tests that a client with a network timeout stops waiting for an unresponsive host, and reports the correct outcome.
+ */
 @Timeout(60)
 class SilentHostTest {
     private static final int PATIENCE_MILLIS = 100;
@@ -105,7 +107,7 @@ class SilentHostTest {
     }
 
     @Test
-    void aCommitMayHaveBeenKept() throws SessionException {
+    void timedOutCommitHasUnknownOutcome() throws SessionException {
         session.begin(Transaction.DEFERRED);
         session.execute(Request.of("INSERT INTO t VALUES (1)"));
         givesUp(Condition.OUTCOME_UNKNOWN, session::commit);
@@ -113,12 +115,12 @@ class SilentHostTest {
     }
 
     @Test
-    void aWriteOfItsOwnMayHaveBeenKept() {
+    void timedOutAutoCommitWriteHasUnknownOutcome() {
         givesUp(Condition.OUTCOME_UNKNOWN, () -> session.execute(Request.of("INSERT INTO t VALUES (1)")));
     }
 
     @Test
-    void anOpenTransactionIsNot() throws SessionException {
+    void timeoutInOpenTransactionRollsItBack() throws SessionException {
         session.begin(Transaction.DEFERRED);
         session.execute(Request.of("INSERT INTO t VALUES (1)"));
         givesUp(Condition.UNREACHABLE, () -> session.execute(Request.of("INSERT INTO t VALUES (2)")));
@@ -126,7 +128,7 @@ class SilentHostTest {
     }
 
     @Test
-    void aShorterLimitOfTheCallsOwnClosesNothing() {
+    void shorterProbeTimeoutDoesNotCloseSession() {
         session.giveUpAfter(60_000);
         silent = true;
         assertThat(session.answers(PATIENCE_MILLIS)).isFalse();
@@ -139,9 +141,9 @@ class SilentHostTest {
         assertThat(session.gaveUp()).isTrue();
     }
 
-    /** The host ends it, and says so. */
+    /** The host cancels the statement and reports that before the client gives up. */
     @Test
-    void aStatementThatIsTooSlowCostsNoConnection() {
+    void statementTimeoutKeepsConnectionOpen() {
         session.giveUpAfter(PATIENCE_MILLIS);
         Request endless = new Request(
                 "WITH RECURSIVE n(i) AS (VALUES (1) UNION ALL SELECT i + 1 FROM n) SELECT count(*) FROM n",

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Whatever gets lost or comes late, what a client is told of each write is so. */
+/** Tests that the reported outcome of each write is correct, whichever messages are lost or delayed. */
 @Timeout(120)
 class UnreliableLineTest {
     private static final int WRITES = Effort.of(400);
@@ -32,10 +32,14 @@ class UnreliableLineTest {
     @TempDir
     private Path temp;
 
-    /** @param patienceMillis 0: a line that is over with the first loss, and another takes its place */
+    /**
+     * Writes over a lossy transport.
+     *
+     * @param patienceMillis the retry period; with 0, the transport is replaced after each failure
+     */
     @ParameterizedTest
     @ValueSource(ints = {0, 10_000})
-    void whatAClientIsToldIsSo(int patienceMillis) throws SessionException {
+    void reportedOutcomesMatchDatabase(int patienceMillis) throws SessionException {
         long seed = Seeds.first();
         Random random = new Random(seed);
         SqliteDatabase database = new SqliteDatabase(temp.resolve("test.db"));
@@ -57,7 +61,7 @@ class UnreliableLineTest {
                     if (!e.is(Condition.OUTCOME_UNKNOWN)) {
                         notKept.add(i);
                     }
-                    line.next(); // from now on it is good
+                    line.next(); // deliver all further messages
                     if (patienceMillis == 0) {
                         session.close();
                         late.add(line);
@@ -81,7 +85,7 @@ class UnreliableLineTest {
         }
     }
 
-    /** Of the next messages, some. */
+    /** Returns random fates for the next few messages. */
     private static Fate[] fates(Random random) {
         Fate[] fates = new Fate[4];
         for (int i = 0; i < fates.length; i++) {

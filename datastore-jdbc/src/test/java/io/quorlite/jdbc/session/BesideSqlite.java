@@ -12,9 +12,12 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Has a session do what a plain SQLite does, and compares every word that they say. */
+/** Runs SQL on both a session and plain SQLite, and compares all their results and errors. */
 public final class BesideSqlite implements AutoCloseable {
-    /** Not those behind virtual ones, which are the same where the same transactions made them, nor samples of rows. */
+    /**
+     * Lists the tables to compare. Excludes shadow tables, whose contents depend on transaction boundaries, and
+     * ANALYZE's row samples.
+     */
     private static final String TABLES =
             "SELECT name FROM pragma_table_list WHERE schema = 'main' AND type IN ('table', 'virtual')"
                     + " AND name NOT IN ('sqlite_schema', 'sqlite_stat4') ORDER BY name";
@@ -27,13 +30,17 @@ public final class BesideSqlite implements AutoCloseable {
     private final Session sqlite;
     private final List<String> done = new ArrayList<>();
 
-    /** @param file of the plain one; does not exist */
+    /**
+     * Opens the plain SQLite database.
+     *
+     * @param file its path, which must not exist
+     */
     public BesideSqlite(Session session, Path file) throws SessionException {
         this.session = session;
         this.sqlite = new SqliteDatabase(file).open();
     }
 
-    /** Runs a text on both, which have to say the same. */
+    /** Runs SQL on both databases, and asserts that the results match. */
     public void run(String sql, @Nullable Object... values) {
         done.add(sql);
         assertThat(difference(sql, values))
@@ -41,19 +48,21 @@ public final class BesideSqlite implements AutoCloseable {
                 .isEmpty();
     }
 
-    /** Runs a text on both; empty where they say the same. */
+    /** Runs SQL on both databases. Returns a description of any difference, or an empty string. */
     String difference(String sql, @Nullable Object... values) {
         String expected = answer(sqlite, sql, values);
         boolean repeatable = !session.inTransaction();
         String actual = answer(session, sql, values);
         for (int i = 0; repeatable && actual.startsWith(Condition.CONFLICT.sqlState()) && i < REPEATED_MAX; i++) {
             actual = answer(
-                    session, sql, values); // as any program would: on a busy machine another member may lead by now
+                    session, sql, values); // retry as an application would: the leader may change on a busy machine
         }
         return actual.equals(expected) ? "" : sql + "\nSQLite: " + expected + "\nhere:   " + actual + "\n";
     }
 
-    /** Whether another session on the same database finds in each table what SQLite has. */
+    /**
+     * Asserts that {@code reading}, a session on the tested database, sees the same schema and rows as plain SQLite.
+     */
     public void compareTables(Session reading) throws SessionException {
         String tables = answer(sqlite, TABLES);
         assertThat(answer(reading, TABLES)).isEqualTo(tables);
@@ -65,7 +74,7 @@ public final class BesideSqlite implements AutoCloseable {
         }
     }
 
-    /** Removes all that there is, on both, in one transaction. */
+    /** Drops all views and tables on both databases, in one transaction. */
     public void clear() throws SessionException {
         run("BEGIN IMMEDIATE");
         run("PRAGMA defer_foreign_keys = ON");
@@ -87,15 +96,14 @@ public final class BesideSqlite implements AutoCloseable {
         return rows;
     }
 
-    /** All that a session says to a text. */
+    /** Runs SQL and returns its complete results or its error, as a string. */
     private static String answer(Session session, String sql, @Nullable Object... values) {
         StringBuilder said = new StringBuilder();
         try {
             for (Result result : session.execute(Request.of(sql, values)).all()) {
                 said.append(result.changes()).append(" changes");
-                if (!sql.contains(
-                        "DO UPDATE")) { // where it updates, it says whatever row came before, of a failed statement,
-                    // too
+                // An upsert that updates reports an earlier rowid, possibly that of a failed statement.
+                if (!sql.contains("DO UPDATE")) {
                     said.append(", row ").append(result.insertedRowid());
                 }
                 if (result.rows() != null) {
@@ -126,7 +134,7 @@ public final class BesideSqlite implements AutoCloseable {
         return value instanceof String text ? '"' + text + '"' : String.valueOf(value);
     }
 
-    /** Both. */
+    /** Closes both sessions. */
     @Override
     public void close() {
         session.close();

@@ -11,12 +11,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Much of what SQLite can do, in scripts that have the same answers as there, failures too. */
+/** A corpus of SQL scripts that cover many SQLite features. Their results and errors must match plain SQLite's. */
 public abstract class CorpusContract {
     @TempDir
     Path directory;
 
-    /** A database without tables, as one or more members have it; the first takes writes. */
+    /** Returns an empty database, as seen from one or more members. The scripts run on the first. */
     protected abstract List<SessionSource> members() throws Exception;
 
     @ParameterizedTest
@@ -41,7 +41,7 @@ public abstract class CorpusContract {
                 "views",
                 "windows"
             })
-    void answersAsSqliteDoes(String script) throws Exception {
+    void resultsMatchSqlite(String script) throws Exception {
         List<SessionSource> members = members();
         try (BesideSqlite both = new BesideSqlite(members.get(0).open(), directory.resolve("plain.db"))) {
             StringBuilder differences = new StringBuilder();

@@ -5,7 +5,7 @@ import java.lang.reflect.Proxy;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** A database whose sessions fail when a test wants it. */
+/** A database wrapper that injects failures into session calls. */
 public final class FailingDatabase implements SessionSource {
     private final SessionSource database;
     private final Map<String, SessionException> failures = new ConcurrentHashMap<>();
@@ -14,7 +14,7 @@ public final class FailingDatabase implements SessionSource {
         this.database = database;
     }
 
-    /** The next call of a method of {@link Session} fails, and its transaction is rolled back. */
+    /** Makes the next call of the named {@link Session} method roll back its transaction and fail. */
     public void failNext(String method, Condition condition) {
         failures.put(method, new SessionException(condition, "made to fail by a test"));
     }

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What {@link Session} promises; each implementation has a test that extends this. */
+/** The contract of {@link Session}. Each implementation has a test that extends this class. */
 public abstract class SessionContract {
     private static final String ENDLESS =
             "WITH RECURSIVE n(i) AS (VALUES (1) UNION ALL SELECT i + 1 FROM n) SELECT count(*) FROM n";
@@ -32,7 +32,7 @@ public abstract class SessionContract {
     private Session session;
     private Session other;
 
-    /** A database without tables. */
+    /** Returns an empty database. */
     protected abstract SessionSource database() throws Exception;
 
     @BeforeEach
@@ -84,7 +84,7 @@ public abstract class SessionContract {
     }
 
     @Test
-    void columnsSayWhereTheyComeFrom() throws SessionException {
+    void reportsColumnLabelTypeAndTable() throws SessionException {
         session.execute(Request.of("CREATE TABLE u(x VARCHAR(20) NOT NULL, y)"));
         List<Column> columns =
                 rows(one(session, "SELECT x AS z, y, 1 + 1 FROM u")).columns();
@@ -99,7 +99,7 @@ public abstract class SessionContract {
     }
 
     @Test
-    void countsChangesAndTellsRowids() throws SessionException {
+    void returnsChangeCountsAndRowids() throws SessionException {
         Result inserted = one(session, "INSERT INTO t VALUES (5, 1), (6, 1)");
         assertThat(inserted.changes()).isEqualTo(2);
         assertThat(inserted.insertedRowid()).isEqualTo(6);
@@ -112,7 +112,7 @@ public abstract class SessionContract {
     }
 
     @Test
-    void statementsAndSetsRunInOrder() throws SessionException {
+    void runsStatementsAndParameterSetsInOrder() throws SessionException {
         String sql = "INSERT INTO t VALUES (?, ?); SELECT a + ? FROM t WHERE a = last_insert_rowid()";
         List<@Nullable Object[]> sets = List.of(new Object[] {1L, "a", 10L}, new Object[] {2L, "b", 20L});
         List<Result> results = session.execute(new Request(sql, sets, 10, 0, Transaction.DEFERRED))
@@ -126,7 +126,7 @@ public abstract class SessionContract {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void oneCallTakesEffectWholeOrNotAtAll(boolean inTransaction) throws SessionException {
+    void executeIsAtomic(boolean inTransaction) throws SessionException {
         if (inTransaction) {
             session.begin(Transaction.DEFERRED);
         }
@@ -144,7 +144,7 @@ public abstract class SessionContract {
     }
 
     @Test
-    void rowsComeInPages() throws SessionException {
+    void fetchesRowsInPages() throws SessionException {
         Rows rows = rows(session.execute(
                         new Request(TO_100, List.<@Nullable Object[]>of(new Object[0]), 30, 0, Transaction.DEFERRED))
                 .all()
@@ -156,16 +156,16 @@ public abstract class SessionContract {
             if (page.last()) {
                 break;
             }
-            // others may run meanwhile
+            // Other statements may run while the cursor is open.
             assertThat(column(session, "SELECT 1")).containsExactly(1L);
         }
         assertThat(read).hasSize(100).startsWith(1L).endsWith(100L);
     }
 
-    /** Their transaction was over before their client heard of any. */
+    /** The transaction ends before the client receives any result, so the cursors must outlive it. */
     @ParameterizedTest
     @CsvSource({"false, %s; SELECT 1", "true, %s; SELECT 1", "false, BEGIN; %s; COMMIT", "true, BEGIN; %s; COMMIT"})
-    void allResultsOfATextAreReadToTheirEnd(boolean readOnly, String text) throws SessionException {
+    void resultsOfMultiStatementRequestOutliveTheirTransaction(boolean readOnly, String text) throws SessionException {
         String large = TO_100.replace("SELECT i FROM", "SELECT i, zeroblob(20000) FROM");
         Transaction transaction = new Transaction(false, readOnly, ReadLevel.LINEARIZABLE);
         List<Result> results = session.execute(new Request(
@@ -186,7 +186,7 @@ public abstract class SessionContract {
     }
 
     @Test
-    void cursorsEndWithTheirTransaction() throws SessionException {
+    void cursorsCloseWithTheirTransaction() throws SessionException {
         session.begin(Transaction.DEFERRED);
         Request request = new Request(TO_100, List.<@Nullable Object[]>of(new Object[0]), 1, 0, Transaction.DEFERRED);
         long first = rows(session.execute(request).all().get(0)).first().cursor();
@@ -199,7 +199,7 @@ public abstract class SessionContract {
     }
 
     @Test
-    void transactionsAreKeptOrNot() throws SessionException {
+    void commitsAndRollsBackTransactions() throws SessionException {
         session.commit();
         session.rollback();
         session.begin(Transaction.DEFERRED);
@@ -220,7 +220,7 @@ public abstract class SessionContract {
     }
 
     @Test
-    void aConflictEndsTheTransaction() throws SessionException {
+    void conflictAbortsTransaction() throws SessionException {
         one(session, "INSERT INTO t VALUES (1, 1)");
         session.begin(Transaction.DEFERRED);
         assertThat(column(session, "SELECT b FROM t")).containsExactly(1L);
@@ -235,10 +235,10 @@ public abstract class SessionContract {
 
     @ParameterizedTest
     @EnumSource(ReadLevel.class)
-    void readOnlyOnesDoNotWrite(ReadLevel level) throws SessionException {
+    void readOnlyTransactionRejectsWrites(ReadLevel level) throws SessionException {
         Transaction reading = new Transaction(false, true, level);
         List<@Nullable Object[]> none = List.<@Nullable Object[]>of(new Object[0]);
-        one(session, "SELECT 1 FROM t"); // which whoever reads what is stale has from here on
+        one(session, "SELECT 1 FROM t"); // ensures that later stale reads see the table
         fails(Condition.READ_ONLY, () -> session.execute(new Request("DELETE FROM t", none, 1, 0, reading)));
         session.begin(reading);
         assertThat(column(session, "SELECT 1")).containsExactly(1L);
@@ -248,7 +248,7 @@ public abstract class SessionContract {
     }
 
     @Test
-    void foreignKeysMayBeLeftOut() throws SessionException {
+    void foreignKeysCanBeDisabledPerTransaction() throws SessionException {
         Transaction without = Transaction.DEFERRED.foreignKeys(false);
         one(session, "CREATE TABLE part(t REFERENCES t ON DELETE CASCADE)");
         fails(Condition.FOREIGN_KEY, () -> one(session, "INSERT INTO part VALUES (9)"));
@@ -264,10 +264,10 @@ public abstract class SessionContract {
     }
 
     @Test
-    void whatTakesTooLongEnds() throws Exception {
+    void timeoutAndCancelAbortRunningStatement() throws Exception {
         List<@Nullable Object[]> none = List.<@Nullable Object[]>of(new Object[0]);
         fails(Condition.CANCELLED, () -> session.execute(new Request(ENDLESS, none, 1, 20, Transaction.DEFERRED)));
-        session.cancel(); // nothing runs
+        session.cancel(); // no call is running
         session.begin(Transaction.DEFERRED);
         CompletableFuture<Void> running =
                 CompletableFuture.runAsync(() -> fails(Condition.CANCELLED, () -> one(session, ENDLESS)));

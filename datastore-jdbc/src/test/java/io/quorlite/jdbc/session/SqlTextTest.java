@@ -8,14 +8,14 @@ import org.junit.jupiter.api.Test;
 
 class SqlTextTest {
     @Test
-    void cutsAtSemicolonsThatAreNotInsideOfSomething() {
+    void splitsAtSemicolonsOutsideQuotesAndComments() {
         assertThat(SqlText.split("select ';' ; select \"a;b\", [c;d], `e;f` -- ;\n; /* ; */ select 'it''s;' ;;"))
                 .extracting(SqlText::sql)
                 .containsExactly("select ';'", "select \"a;b\", [c;d], `e;f`", "select 'it''s;'");
     }
 
     @Test
-    void aTextIsTakenApartOnce() {
+    void cachesSplitResult() {
         List<SqlText> first = SqlText.split("SELECT 'Aa'");
         assertThat(SqlText.split("SELECT " + "'Aa'".strip())).isSameAs(first);
         assertThat("SELECT 'BB'").as("another in its place").hasSameHashCodeAs("SELECT 'Aa'");
@@ -24,7 +24,7 @@ class SqlTextTest {
     }
 
     @Test
-    void aTriggerIsOneStatement() {
+    void treatsTriggerAsOneStatement() {
         String trigger = "CREATE TEMP TRIGGER t AFTER INSERT ON a BEGIN"
                 + " UPDATE a SET b = CASE WHEN b THEN 1 ELSE 2 END; DELETE FROM c; END";
         assertThat(SqlText.split(trigger + "; SELECT 1; " + trigger))
@@ -34,7 +34,7 @@ class SqlTextTest {
     }
 
     @Test
-    void tellsWhatIsDone() {
+    void detectsStatementVerb() {
         assertThat(SqlText.split("with x as (select 1), y(insert_) as (values(2)) insert into t select * from x;/*"
                         + " first */ Replace into t values (1); update t set a = 1; with x as (select 1)"
                         + " select * from x"))
@@ -44,7 +44,7 @@ class SqlTextTest {
     }
 
     @Test
-    void tellsWhatChangesNothingForCertain() {
+    void detectsReadOnlyStatements() {
         assertThat(SqlText.split("select 1; values (1); with x as (select 1) select 1; explain delete from t;"
                         + "pragma main.table_info(t)"))
                 .allMatch(SqlText::onlyReads);
@@ -54,7 +54,7 @@ class SqlTextTest {
     }
 
     @Test
-    void whatIsNotClosedGoesToItsEnd() {
+    void unterminatedQuoteOrCommentExtendsToEnd() {
         assertThat(SqlText.split("select 'a; select 2"))
                 .extracting(SqlText::sql)
                 .containsExactly("select 'a; select 2");

@@ -6,7 +6,7 @@ import org.sqlite.SQLiteConfig;
 import org.sqlite.SQLiteConfig.JournalMode;
 import org.sqlite.SQLiteConfig.SynchronousMode;
 
-/** A file of SQLite's as a source of sessions, for tests. */
+/** A session source backed by a plain SQLite file, for tests. */
 public record SqliteDatabase(Path file) implements SessionSource {
     private static final int BUSY_TIMEOUT_MILLIS = 5_000;
 

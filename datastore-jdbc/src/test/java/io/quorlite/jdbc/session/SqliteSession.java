@@ -27,8 +27,8 @@ import org.sqlite.core.CoreStatement;
 import org.sqlite.core.SafeStmtPtr;
 
 /**
- * The reference: a session on plain SQLite. In one thing it is weaker than {@link Session} asks: SQLite ends the whole transaction
- * when a write in it is cancelled.
+ * The reference implementation of a session, on plain SQLite. It deviates from {@link Session} in one way: SQLite rolls
+ * back the whole transaction if a write in it is cancelled.
  */
 final class SqliteSession implements Session {
     private static final Pattern WRAPPED = Pattern.compile("\\[SQLITE_\\w+]\\s+.*?\\((.*)\\)", Pattern.DOTALL);
@@ -48,7 +48,7 @@ final class SqliteSession implements Session {
         this.connection = connection;
     }
 
-    /** A result that is not read to its end. */
+    /** An open cursor. */
     private record Open(PreparedStatement statement, Deque<@Nullable Object[]> read, ResultSet unread) {
         Page page(long cursor, int rows) throws SQLException {
             List<@Nullable Object[]> page = new ArrayList<>();
@@ -79,7 +79,10 @@ final class SqliteSession implements Session {
         }
     }
 
-    /** Interrupts SQLite until its call is over: it forgets an interrupt that comes before it has begun. */
+    /**
+     * Interrupts SQLite repeatedly until the call ends, because SQLite ignores an interrupt that arrives before the
+     * statement starts.
+     */
     private final class Interrupts {
         private static final int AGAIN_MILLIS = 10;
 
@@ -140,7 +143,7 @@ final class SqliteSession implements Session {
                 e instanceof SQLiteException sqlite ? sqlite.getResultCode().code : 21, message);
     }
 
-    /** SQLite ends a transaction by itself after some failures. */
+    /** Returns whether a transaction is still open. SQLite rolls back on its own after some errors. */
     private boolean stillOpen() {
         if (quietly("BEGIN")) {
             return !quietly("ROLLBACK");
@@ -209,13 +212,13 @@ final class SqliteSession implements Session {
                     run("PRAGMA query_only = OFF");
                 }
                 if (withoutKeys) {
-                    run("PRAGMA foreign_keys = ON"); // which does nothing in a transaction that has begun
+                    run("PRAGMA foreign_keys = ON"); // has no effect if the request left a transaction open
                 }
             }
         });
     }
 
-    /** Programs are not to count on what is not always told. */
+    /** Removes the rowids, so that the driver cannot rely on values that a session may omit. */
     private static List<Result> withoutRowids(List<Result> results) {
         return results.stream()
                 .map(result -> new Result(result.rows(), result.changes(), null))
@@ -226,7 +229,7 @@ final class SqliteSession implements Session {
         return verb.equals("COMMIT") || verb.equals("END") || verb.equals("ROLLBACK");
     }
 
-    /** Runs a statement with the values from a place on; gives the place behind them. */
+    /** Runs a statement with the values starting at {@code from}. Returns the index of the first unused value. */
     private int one(SqlText text, @Nullable Object[] values, int from, int rows, List<Result> results)
             throws SQLException, SessionException {
         PreparedStatement statement = connection.prepareStatement(text.sql());
@@ -255,7 +258,7 @@ final class SqliteSession implements Session {
         } else if (endsTransaction(text.verb()) && !text.sql().matches("(?is)rollback\\s+(transaction\\s+)?to\\b.*")) {
             inTransaction = false;
         } else if (text.verb().equals("SAVEPOINT") || text.verb().equals("RELEASE")) {
-            inTransaction = stillOpen(); // the first savepoint may be the transaction
+            inTransaction = stillOpen(); // the outermost savepoint may begin or end the transaction
         }
         long changes = text.changesRows()
                 ? ((SQLiteConnection) connection).getDatabase().changes()
@@ -269,14 +272,16 @@ final class SqliteSession implements Session {
         List<Column> columns = columns(statement, unread.getMetaData());
         Open open = new Open(statement, new ArrayDeque<>(), unread);
         while (open.advance() && text.changesRows()) {
-            // a write is run to its end
+            // run a write to completion
         }
         long cursor = ++lastCursor;
         cursors.put(cursor, open);
         return new Rows(columns, page(cursor, rows));
     }
 
-    /** Before a statement ran, sqlite-jdbc knows nothing of constraints. */
+    /**
+     * Returns the result columns. {@code constraints} is null before execution, when sqlite-jdbc does not know them.
+     */
     private static List<Column> columns(PreparedStatement prepared, @Nullable ResultSetMetaData constraints)
             throws SQLException {
         SafeStmtPtr statement = ((CoreStatement) prepared).pointer;

@@ -3,7 +3,7 @@ package io.quorlite.jdbc.session;
 import java.nio.file.Path;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The reference is no weaker than what it stands for. */
+/** Runs the session contract against the reference implementation. */
 class SqliteSessionTest extends SessionContract {
     @TempDir
     private Path temp;

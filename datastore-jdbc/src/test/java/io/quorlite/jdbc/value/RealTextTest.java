@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class RealTextTest {
     @Test
-    void writesRealsAsSqliteDoes() throws Exception {
+    void formatsRealsAsSqliteDoes() throws Exception {
         Random random = new Random(17);
         try (Connection sqlite = DriverManager.getConnection("jdbc:sqlite::memory:");
                 PreparedStatement text = sqlite.prepareStatement("SELECT CAST(? AS TEXT)")) {

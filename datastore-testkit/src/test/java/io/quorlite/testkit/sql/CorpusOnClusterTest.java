@@ -12,7 +12,10 @@ import java.util.List;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The same over real logs: a member that does not lead takes the statements, and all have the tables. */
+/**
+ * Runs the SQL corpus on a real cluster. The statements go through a follower, and all members must end up with the
+ * same tables.
+ */
 @Full
 @Timeout(120)
 @RealTime

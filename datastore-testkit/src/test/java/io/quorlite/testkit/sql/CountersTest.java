@@ -26,7 +26,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Programs on all members read a number, think, and write one more, while one leader after the other is lost and comes back. */
+/**
+ * Tests concurrent read-modify-write increments from clients on all members, while leaders repeatedly fail and recover.
+ */
 @Full
 @Timeout(300)
 @RealTime
@@ -46,7 +48,7 @@ class CountersTest {
     private String database;
     private volatile boolean over;
 
-    /** How a leader is lost, and comes back. */
+    /** A way in which the leader fails and recovers. */
     private enum Loss {
         KILLED {
             @Override
@@ -59,7 +61,7 @@ class CountersTest {
                 former.start();
             }
         },
-        /** It does not know at once, and its clients neither. */
+        /** A partition, which neither the leader nor its clients notice at once. */
         CUT_OFF {
             @Override
             void lose(TestMember leader) {
@@ -79,7 +81,7 @@ class CountersTest {
 
     @ParameterizedTest
     @EnumSource
-    void noIncrementIsLostOrDoneTwice(Loss loss) throws Exception {
+    void noIncrementIsLostOrAppliedTwice(Loss loss) throws Exception {
         database = "counters-" + loss;
         try (Connection connection = connect(cluster.follower());
                 Statement statement = connection.createStatement()) {
@@ -129,7 +131,7 @@ class CountersTest {
         while (kept.size() < count) {
             for (Future<?> client : clients) {
                 if (client.isDone()) {
-                    client.get(); // which says why
+                    client.get(); // throws the client's failure
                 }
             }
             TimeUnit.MILLISECONDS.sleep(10);
@@ -140,7 +142,7 @@ class CountersTest {
         return member.store().databases().dataSource(database).getConnection();
     }
 
-    /** On one member after the other, and not again on one that failed, as behind a load balancer. */
+    /** Runs one client, which rotates among the members and moves on after a failure, as behind a load balancer. */
     private void work(int client) throws SQLException {
         int at = client;
         for (int i = 0; !over; i++) {
@@ -157,7 +159,7 @@ class CountersTest {
                 if (!"08007".equals(e.getSQLState())) {
                     refused.add(name);
                 }
-            } catch (IllegalStateException down) { // the member is
+            } catch (IllegalStateException down) { // the member is not running
                 at++;
                 refused.add(name);
             }

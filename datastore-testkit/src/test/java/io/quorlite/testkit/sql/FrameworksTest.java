@@ -31,8 +31,8 @@ import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /**
- * Pools and mappers on three members, of which the leader is killed within a transaction: that one is told to be safe to repeat,
- * and the program goes on as if nothing had been.
+ * Tests connection pools and SQL frameworks on three members whose leader is killed during a transaction. The failure
+ * must be reported as retryable, and the retry must succeed.
  */
 @Full
 @Timeout(120)
@@ -88,7 +88,7 @@ class FrameworksTest {
     }
 
     @Test
-    void jdbiRepeatsByItself() throws SQLException {
+    void jdbiRetriesAutomatically() throws SQLException {
         Jdbi jdbi = Jdbi.create(database);
         jdbi.setTransactionHandler(new SerializableTransactionRunner());
         AtomicInteger attempts = new AtomicInteger();
@@ -110,7 +110,7 @@ class FrameworksTest {
     }
 
     @Test
-    void springSaysWhatMayBeRepeated() throws SQLException {
+    void springReportsRetryableConcurrencyFailure() throws SQLException {
         JdbcTemplate template = new JdbcTemplate(database);
         TransactionTemplate transaction = new TransactionTemplate(new JdbcTransactionManager(database));
         Runnable work = () -> transaction.executeWithoutResult(status -> {

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Entities on three members, of which the leader is killed within a transaction. */
+/** Tests Hibernate on three members whose leader is killed during a transaction. */
 @Full
 @Timeout(120)
 @RealTime
@@ -55,7 +55,7 @@ class HibernateTest {
     }
 
     @Test
-    void transactionsAreWholeOrNotThere() throws SQLException {
+    void transactionStaysAtomicWhenLeaderIsKilled() throws SQLException {
         MidwayLoss loss = new MidwayLoss(cluster);
         Configuration configuration = new Configuration().addAnnotatedClass(Account.class);
         configuration.getProperties().put("hibernate.connection.datasource", loss.database());

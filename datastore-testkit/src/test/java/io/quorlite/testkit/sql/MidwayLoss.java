@@ -10,7 +10,9 @@ import java.sql.Statement;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** A database for a program on one member, while whoever leads is killed in the middle of what that program does. */
+/**
+ * A test fixture that provides a database on a follower, and kills the leader in the middle of the application's work.
+ */
 final class MidwayLoss {
     private static final AtomicInteger DATABASES = new AtomicInteger();
 
@@ -24,12 +26,12 @@ final class MidwayLoss {
         this.member = cluster.follower();
     }
 
-    /** On a member that stays, and does not lead. */
+    /** Returns a data source on a follower that is not killed. */
     QuorliteDataSource database() {
         return member.store().databases().dataSource(name);
     }
 
-    /** Kills the leader, the first time. */
+    /** Kills the leader on the first call; later calls do nothing. */
     void midway() {
         if (!killed) {
             killed = true;
@@ -41,7 +43,10 @@ final class MidwayLoss {
         return killed;
     }
 
-    /** What all members say that run, and those that come back. */
+    /**
+     * Restarts stopped members and runs a query on all members. Returns their common result, or a description of the
+     * disagreement.
+     */
     String everywhere(String query) throws SQLException {
         cluster.restore();
         String answer = "";
@@ -60,7 +65,7 @@ final class MidwayLoss {
         }
     }
 
-    /** The SQLState behind a framework's exception. */
+    /** Returns the first SQLState in a framework exception's cause chain, or null if there is none. */
     static @Nullable String state(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof SQLException sql && sql.getSQLState() != null) {

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Schemas that grow on three members, of which the leader is killed meanwhile. */
+/** Tests schema migrations on three members whose leader is killed during a migration. */
 @Full
 @Timeout(120)
 @RealTime
@@ -46,7 +46,7 @@ class MigrationsTest {
 
     private final MidwayLoss loss = new MidwayLoss(cluster);
 
-    /** Two tables, between which the leader goes. Flyway wants such a name. */
+    /** A migration that kills the leader between creating two tables. Flyway requires this form of class name. */
     private final class V2__Killed extends BaseJavaMigration {
         @Override
         public void migrate(Context context) throws Exception {
@@ -59,7 +59,7 @@ class MigrationsTest {
     }
 
     @Test
-    void flywayBeginsACutMigrationAgain() throws Exception {
+    void flywayRerunsInterruptedMigration() throws Exception {
         Files.writeString(temp.resolve("V1__first.sql"), "CREATE TABLE first(a); INSERT INTO first VALUES (1), (2);");
         Files.writeString(temp.resolve("V3__last.sql"), "ALTER TABLE first RENAME TO renamed;");
         Flyway flyway = Flyway.configure()
@@ -75,12 +75,12 @@ class MigrationsTest {
         assertThat(loss.everywhere(
                         "SELECT group_concat(name, ' ' ORDER BY name) FROM sqlite_schema WHERE type = 'table'"))
                 .isEqualTo("flyway_schema_history renamed second third");
-        flyway.clean(); // would fail with a table that it may not drop
+        flyway.clean(); // would fail if the internal table were visible
         assertThat(flyway.info().applied()).isEmpty();
     }
 
     @Test
-    void liquibaseGoesOnWithTheNextChange() throws Exception {
+    void liquibaseResumesAfterLeaderIsKilled() throws Exception {
         LIQUIBASE.setLevel(Level.WARNING);
         StringBuilder changes = new StringBuilder("databaseChangeLog:\n");
         for (int i = 1; i <= 4; i++) {

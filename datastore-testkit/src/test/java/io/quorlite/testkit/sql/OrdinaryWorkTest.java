@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Six frameworks do on a member that does not lead what they do on a plain SQLite. */
+/** Runs the six framework tests through a follower, with the same expectations as on plain SQLite. */
 @Full
 @Timeout(120)
 @RealTime

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The example for embedders, as it is: three JVMs, one of which is killed and comes back. */
+/** Runs the embedding example unchanged in three JVMs, killing and restarting each in turn. */
 @Full
 @Timeout(400)
 @RealTime
@@ -46,7 +46,7 @@ class VisitsExampleTest {
     }
 
     @Test
-    void goesOnWithoutAnyOfItsMembers() throws Exception {
+    void exampleSurvivesLossOfAnyMember() throws Exception {
         int compiled = ToolProvider.getSystemJavaCompiler()
                 .run(null, null, null, "-proc:none", "-d", temp.toString(), "-cp", CLASS_PATH, PROGRAM);
         assertThat(compiled).isZero();
@@ -57,7 +57,7 @@ class VisitsExampleTest {
         for (String member : MEMBERS) {
             awaitVisits(member, 3);
         }
-        for (String killed : MEMBERS) { // one of them leads
+        for (String killed : MEMBERS) { // so the leader is killed at some point
             int seen = visits(killed);
             running.remove(killed).destroyForcibly().waitFor();
             for (String member : MEMBERS) {
@@ -100,7 +100,7 @@ class VisitsExampleTest {
         return temp.resolve(member + ".out");
     }
 
-    /** As many as it said last; 0 before it said anything of all three. */
+    /** Returns the visit count that the member last printed, or 0 if that line did not cover all three members. */
     private int visits(String member) throws IOException {
         List<MatchResult> said =
                 SEEN.matcher(Files.readString(out(member))).results().toList();

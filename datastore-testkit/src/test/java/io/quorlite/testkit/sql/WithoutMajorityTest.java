@@ -21,7 +21,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What a program hears while two of three members are gone, and that its connections go on when they are back. */
+/**
+ * Tests the SQLStates that an application gets while two of three members are down, and that its connections work again
+ * afterwards.
+ */
 @Full
 @Timeout(120)
 @RealTime
@@ -32,7 +35,7 @@ class WithoutMajorityTest {
             ClusterExtension.of(3, settings -> settings.requestTimeout(Duration.ofSeconds(2)));
 
     @Test
-    void eachStateMeansWhatItSays() throws Exception {
+    void reportsCorrectSqlStatesWithoutQuorumAndRecovers() throws Exception {
         TestMember member = cluster.leader();
         QuorliteDataSource database = member.store().databases().dataSource("app");
         try (Connection connection = database.getConnection();
