@@ -5,18 +5,24 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What of the cluster's records is a part of backups: users and roles, and nothing else. Stateless. */
+/**
+ * Selects the system records that belong in a backup (only users, roles and the authentication state) and restores
+ * them. Stateless.
+ */
 public final class AuthBackup {
     private AuthBackup() {}
 
-    /** The records that a backup has of those of a store. */
+    /** Returns the subset of a store's system records that goes into a backup. */
     public static List<SystemRecord> of(List<SystemRecord> records) {
         return records.stream()
                 .filter(record -> AuthState.isOneOf(record.name()))
                 .toList();
     }
 
-    /** Returns the record that a backup of these records needs so that restoring it turns authentication off; none if it has one. */
+    /**
+     * Returns the record that a backup of {@code records} needs so that restoring it disables authentication, or an
+     * empty list if {@code records} already has an authentication state.
+     */
     public static List<SystemRecord> missingState(List<SystemRecord> records) {
         return state(records) != null
                 ? List.of()
@@ -24,12 +30,15 @@ public final class AuthBackup {
     }
 
     /**
-     * The records of a store whose data is replaced by a backup's: its own, with users and roles as they were then. Those of
-     * before stay where the backup knows of none, as it is older than they are: nothing opens by itself. What callers have
-     * proved does not count any more, and a change that was planned before does not happen.
+     * Returns the system records that a store has after a restore: its own records, with the users, roles and
+     * authentication state of the backup.
      *
-     * @param former all records of the store
-     * @param backup what the backup has of them
+     * <p>Existing logins become invalid, and an {@link AuthChange} that was planned before the restore fails its
+     * condition. If the backup has no authentication state, because it predates that feature, the store keeps its users
+     * and roles, so that a restore never disables authentication by accident.
+     *
+     * @param former all system records of the store before the restore
+     * @param backup the system records in the backup
      */
     public static List<SystemRecord> restored(List<SystemRecord> former, List<SystemRecord> backup) {
         SystemRecord then = state(backup);

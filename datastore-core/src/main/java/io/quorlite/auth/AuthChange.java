@@ -10,21 +10,28 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change of users and roles, by etcd's rules: made of the state as it is, it says which records to write, provided that
- * nothing of users and roles has changed by then. One that would change nothing is empty.
+ * A change to users and roles that follows etcd's rules. Given the current state, it produces a transaction on system
+ * records that succeeds only if the auth state is still the same when the transaction is applied.
  */
 @FunctionalInterface
 public interface AuthChange {
-    /** In place of a password's hash: no password has it, not even an empty one. */
+    /** A placeholder password hash that matches no password, not even an empty one. */
     String NO_PASSWORD_FITS = "*";
 
-    /** Users and roles together: each change makes a new list of them, and every member keeps it in memory. */
+    /**
+     * The maximum number of users and roles combined. They are limited because every member keeps them in memory and
+     * each change copies the map.
+     */
     int NAMES_MAX = 20_000;
 
-    /** @throws AuthException if it cannot be */
+    /**
+     * Returns the transaction that makes this change to the state {@code now}, or empty if nothing would change.
+     *
+     * @throws AuthException if the change is not valid in that state
+     */
     Optional<SystemTxn> on(AuthState now);
 
-    /** From now on callers have to say who they are. */
+    /** Returns a change that enables authentication. It requires a user root that has the role root. */
     static AuthChange enable() {
         return now -> {
             AuthSwitch state = now.state();
@@ -41,7 +48,7 @@ public interface AuthChange {
         };
     }
 
-    /** Everybody may everything again. Users and roles stay. */
+    /** Returns a change that disables authentication, so that every call is allowed. Users and roles are kept. */
     static AuthChange disable() {
         return now -> {
             AuthSwitch next = now.state().next();
@@ -51,7 +58,11 @@ public interface AuthChange {
         };
     }
 
-    /** @param password its hash; null for a user who will show a certificate */
+    /**
+     * Returns a change that adds a user.
+     *
+     * @param password the password hash; null for a user that authenticates with a certificate
+     */
     static AuthChange addUser(String name, @Nullable String password) {
         return now -> {
             if (name.isEmpty()) {
@@ -73,7 +84,11 @@ public interface AuthChange {
         };
     }
 
-    /** @param password its hash; a user who has none goes on without */
+    /**
+     * Returns a change that sets a user's password. A user that was created without a password stays without one.
+     *
+     * @param password the new password hash
+     */
     static AuthChange changePassword(String name, @Nullable String password) {
         return now -> {
             User user = now.requireUser(name);
@@ -116,7 +131,10 @@ public interface AuthChange {
         };
     }
 
-    /** All users lose it, also for a new role of the same name. */
+    /**
+     * Returns a change that deletes a role. All users lose the role, and do not regain it if a role of the same name is
+     * created later.
+     */
     static AuthChange deleteRole(String name) {
         return now -> {
             boolean root = name.equals(AuthState.ROOT);
@@ -130,7 +148,11 @@ public interface AuthChange {
         };
     }
 
-    /** @param permission in place of the role's permission for the same keys; null if none was given */
+    /**
+     * Returns a change that grants a permission to a role, replacing the role's permission for the same key range.
+     *
+     * @param permission null if the request had none, in which case the change fails
+     */
     static AuthChange grantPermission(String role, @Nullable Permission permission) {
         return now -> {
             if (permission == null) {

@@ -1,22 +1,26 @@
 package io.quorlite.auth;
 
 /**
- * A call that users, roles and their rights do not allow, or a change of them that cannot be. The kinds are etcd's; the
- * messages of the wire are the etcd face's affair. It carries no stack trace: a refusal is an answer, and every replica
- * gives it.
+ * Thrown if a call is not authorized or a change to users and roles is invalid. The kinds correspond to etcd's errors;
+ * the etcd API layer maps them to etcd's messages.
+ *
+ * <p>It has no stack trace, because it is a normal result that every replica computes.
  */
 public final class AuthException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    /** Why it was refused. */
+    /** The reason for the rejection. */
     public enum Kind {
-        /** Only where users have to say who they are. */
+        /** The call requires authentication to be enabled. */
         AUTH_NOT_ENABLED,
-        /** No such user, or another password. */
+        /** The user does not exist or the password is wrong. */
         AUTH_FAILED,
-        /** The user got another password, or became another one, after that was proved. */
+        /**
+         * The caller's login is stale: the user's password was changed, the user was recreated, or authentication was
+         * enabled again after the login.
+         */
         AUTH_OLD_REVISION,
-        /** Nobody was named: by who calls, or as the user that the call is about. */
+        /** The caller is not authenticated, or the request has an empty user name. */
         USER_NAME_EMPTY,
         USER_EXISTS,
         USER_NOT_FOUND,
@@ -29,15 +33,15 @@ public final class AuthException extends RuntimeException {
         /** The role does not have the permission. */
         PERMISSION_NOT_GRANTED,
         PERMISSION_DENIED,
-        /** It would leave nobody who may change users, or is a permission on no keys. */
+        /** The change would leave no user that can administer users, or grants a permission on an empty key range. */
         INVALID_AUTH_CHANGE,
-        /** Without a user root nobody could go on. */
+        /** Authentication cannot be enabled because there is no user root. */
         ROOT_USER_NOT_FOUND,
-        /** The same where that user lacks the role root. */
+        /** Authentication cannot be enabled because the user root does not have the role root. */
         ROOT_ROLE_NOT_GRANTED,
-        /** The cluster was not finalized to the version that users and roles came with. */
+        /** The cluster has not been finalized to the version that introduced users and roles. */
         NOT_FINALIZED,
-        /** A name, or all that a role may, takes more than a record holds; or there are too many of them. */
+        /** A name, user or role is too large for a system record, or there are too many users and roles. */
         REQUEST_TOO_LARGE
     }
 

@@ -10,19 +10,19 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * The values of the records about users and roles. Text, words in lines; a line that begins with a word that this version
- * does not know is left out.
+ * Encodes and decodes the system records for users and roles. A value is text with one field per line. A line whose
+ * first word is unknown to this version is ignored.
  *
  * <pre>
  * auth/state        enabled true|false
- *                   revision REVISION        of users and roles
- *                   since REVISION           at which users had to begin to say who they are
- *                   root REVISION            at which all lost the role root, as it was deleted; 0 for never
+ *                   revision REVISION        the auth revision
+ *                   since REVISION           when authentication was enabled
+ *                   root REVISION            when the role root was last deleted; 0 if never
  * auth/user/NAME    changed REVISION
- *                   password HASH            not for a user without
- *                   role REVISION NAME       for each
+ *                   password HASH            absent if the user has no password
+ *                   role REVISION NAME       one line per grant
  * auth/role/NAME    created REVISION
- *                   read|write|readwrite KEY RANGE-END     for each, in Base64; an empty one is a dot
+ *                   read|write|readwrite KEY RANGE-END     one line per permission; Base64, or "." if empty
  * </pre>
  *
  * Stateless.

@@ -12,11 +12,11 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Users, roles, and whether they matter, at one place in the log: made of the cluster's records, the same on every replica.
- * Immutable and thread-safe.
+ * The users, the roles and whether authentication is enabled, as of one log index. It is derived from the system
+ * records and is the same on every replica. Immutable and thread-safe.
  */
 public final class AuthState {
-    /** Of a store that nobody has told of users. */
+    /** The initial state: no users, no roles, authentication disabled. */
     public static final AuthState NONE =
             new AuthState(0, AuthSwitch.OFF, Collections.emptySortedMap(), Collections.emptySortedMap());
 
@@ -27,7 +27,10 @@ public final class AuthState {
     private final SortedMap<String, User> users;
     private final SortedMap<String, Role> roles;
 
-    /** Rights by user, of those who were asked for; two who add theirs at the same time may lose one, to be made again. */
+    /**
+     * A cache of effective permissions by user name. Concurrent additions may lose an entry, which is then computed
+     * again.
+     */
     private volatile SortedMap<String, Rights> merged = Collections.emptySortedMap();
 
     private AuthState(long version, AuthSwitch state, SortedMap<String, User> users, SortedMap<String, Role> roles) {
@@ -37,7 +40,7 @@ public final class AuthState {
         this.roles = roles;
     }
 
-    /** @param records those of users and roles; others are left out */
+    /** Builds the state from system records. Records that are unrelated to authentication are ignored. */
     public static AuthState of(Collection<SystemRecord> records) {
         AuthState read = NONE;
         SortedMap<String, User> users = new TreeMap<>();
@@ -58,12 +61,12 @@ public final class AuthState {
         return new AuthState(read.version, read.state, users, roles);
     }
 
-    /** Whether the record of that name is one of those that this is made of. */
+    /** Returns whether the system record with this name is part of the auth state. */
     public static boolean isOneOf(String record) {
         return record.startsWith(AuthRecords.PREFIX);
     }
 
-    /** The same after a record was written. */
+    /** Returns the state after the given system record has been written. */
     public AuthState with(SystemRecord written) {
         String name = written.name();
         if (name.startsWith(AuthRecords.USER)) {
@@ -79,7 +82,7 @@ public final class AuthState {
                 : this;
     }
 
-    /** The same after the record of that name was deleted. */
+    /** Returns the state after the system record with this name has been deleted. */
     public AuthState without(String name) {
         if (name.startsWith(AuthRecords.USER)) {
             return new AuthState(version, state, changed(users, nameIn(name, AuthRecords.USER), null), roles);
@@ -112,12 +115,15 @@ public final class AuthState {
         return copy;
     }
 
-    /** Whether callers have to say who they are. */
+    /** Returns whether authentication is enabled. */
     public boolean isEnabled() {
         return state.enabled();
     }
 
-    /** How often users, roles, or whether they matter, have changed; 1 before the first time. */
+    /**
+     * Returns the auth revision, which starts at 1 and grows with changes to users, roles and the authentication
+     * setting.
+     */
     public long revision() {
         return state.revision();
     }
@@ -136,7 +142,10 @@ public final class AuthState {
         return isCurrent(named) ? rights(user) : Rights.STALE;
     }
 
-    /** Whether that is still the user who proved it. */
+    /**
+     * Returns whether the caller's login is still valid: the user exists, and the login is not older than the user's
+     * creation, the last password change or the enabling of authentication.
+     */
     public boolean isCurrent(Caller.User caller) {
         User user = users.get(caller.name());
         return user != null && user.changed() <= caller.since() && state.since() <= caller.since();
@@ -159,18 +168,18 @@ public final class AuthState {
         return rights;
     }
 
-    /** All users, by name. */
+    /** Returns the names of all users, sorted. */
     public List<String> users() {
         return List.copyOf(users.keySet());
     }
 
-    /** All roles, by name. */
+    /** Returns the names of all roles, sorted. */
     public List<String> roles() {
         return List.copyOf(roles.keySet());
     }
 
     /**
-     * The roles of a user, by name.
+     * Returns the names of a user's roles, sorted.
      *
      * @throws AuthException if there is no such user
      */
@@ -178,7 +187,7 @@ public final class AuthState {
         return rolesOf(requireUser(user));
     }
 
-    /** Those that are still the ones that were given. */
+    /** Returns the sorted names of the user's roles, without those that were deleted after they were granted. */
     private List<String> rolesOf(User user) {
         return user.grants().stream()
                 .filter(this::isValid)
@@ -187,7 +196,10 @@ public final class AuthState {
                 .toList();
     }
 
-    /** The role root need not be there to be given. */
+    /**
+     * Returns whether the role has not been deleted since it was granted. The role root can be granted even if it does
+     * not exist.
+     */
     private boolean isValid(Grant grant) {
         if (grant.role().equals(ROOT)) {
             return grant.since() > state.rootRevoked();
@@ -205,7 +217,8 @@ public final class AuthState {
     }
 
     /**
-     * What a role may, by key; root everything, whatever was granted to it.
+     * Returns a role's permissions, sorted by key. The role root always has read and write access to all keys,
+     * regardless of its grants.
      *
      * @throws AuthException if there is no such role
      */
@@ -214,15 +227,15 @@ public final class AuthState {
         return role.equals(ROOT) ? List.of(Permission.ALL) : known.permissions();
     }
 
-    /** The hash of a user's password; null for a user who has none. */
+    /** Returns a user's password hash, or null if the user has no password. */
     public @Nullable String passwordOf(String user) {
         return requireUser(user).password();
     }
 
     /**
-     * How to know who says to be a user.
+     * Returns the credentials against which a user's login is checked.
      *
-     * @throws AuthException if nobody has to, or there is no such user
+     * @throws AuthException if authentication is disabled or there is no such user
      */
     public Credentials credentials(String user) {
         if (!state.enabled()) {
@@ -236,14 +249,14 @@ public final class AuthState {
     }
 
     /**
-     * What a user's password is compared with.
+     * The stored credentials of a user.
      *
-     * @param password its hash; null for a user who has none
-     * @param revision of users and roles as they were when this was true
+     * @param password the password hash; null if the user has no password
+     * @param revision the auth revision at which the hash was read
      */
     public record Credentials(@Nullable String password, long revision) {}
 
-    // for changes
+    // Accessors for AuthChange.
 
     AuthSwitch state() {
         return state;

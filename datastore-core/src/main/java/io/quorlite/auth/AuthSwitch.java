@@ -1,14 +1,16 @@
 package io.quorlite.auth;
 
 /**
- * Whether users have to say who they are.
+ * The cluster-wide authentication setting and its revisions.
  *
- * @param revision how often users, roles or this changed, from 1; in etcd's count
- * @param since the revision at which that began; what was proved before is proved no more
- * @param rootRevoked the revision at which all users lost the role root, as the role was deleted; 0 for never
+ * @param revision the auth revision, counted as in etcd: it starts at 1 and grows with changes to users, roles and this
+ *     setting
+ * @param since the auth revision at which authentication was enabled; earlier logins are invalid
+ * @param rootRevoked the auth revision at which the role root was last deleted, which revoked it from all users; 0 if
+ *     never
  */
 record AuthSwitch(boolean enabled, long revision, long since, long rootRevoked) {
-    /** Of a store that nobody has told of users. */
+    /** The initial setting: authentication disabled. */
     static final AuthSwitch OFF = new AuthSwitch(false, 1, 0, 0);
 
     AuthSwitch next() {

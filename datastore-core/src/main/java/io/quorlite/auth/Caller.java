@@ -1,11 +1,14 @@
 package io.quorlite.auth;
 
-/** In whose name a call is made. It matters where users have to say who they are; until then everybody may everything. */
+/**
+ * The identity on whose behalf a call is made. It is checked only while authentication is enabled; otherwise every call
+ * is allowed.
+ */
 public sealed interface Caller {
-    /** The program that the store is part of, and whom it lets in by other means: may everything. */
+    /** The embedding application, and any client that it has authenticated by other means. Has all permissions. */
     Caller HOST = new Host();
 
-    /** Who did not say. */
+    /** An unauthenticated caller. */
     Caller NOBODY = new Nobody();
 
     /** See {@link #HOST}. */
@@ -15,9 +18,10 @@ public sealed interface Caller {
     record Nobody() implements Caller {}
 
     /**
-     * A user who has proved it.
+     * An authenticated user.
      *
-     * @param since as of which revision of users and roles; who got another password since has to prove it again
+     * @param since the auth revision at which the user authenticated; after a later password change the user must
+     *     authenticate again
      */
     record User(String name, long since) implements Caller {}
 }

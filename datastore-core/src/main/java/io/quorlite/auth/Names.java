@@ -5,8 +5,8 @@ import io.quorlite.system.SystemTxn;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Names of users and roles, which may have any characters, as they stand in records: as in URLs, letters, digits and a few
- * more as they are. Stateless.
+ * Percent-encodes user and role names, which may contain any character, for use in system records. ASCII letters,
+ * digits and {@code -_.@:+} are not escaped. Stateless.
  */
 final class Names {
     private static final String PLAIN = "-_.@:+";
@@ -41,9 +41,9 @@ final class Names {
     }
 
     /**
-     * The name of the record for {@code name}.
+     * Returns the name of the system record for a user or role.
      *
-     * @throws AuthException if it is longer than a record's may be
+     * @throws AuthException if the result exceeds the length limit for record names
      */
     static String record(String prefix, String name) {
         String record = prefix + encode(name);

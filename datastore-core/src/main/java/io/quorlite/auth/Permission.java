@@ -4,22 +4,22 @@ import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 
 /**
- * What a role may do with some keys.
+ * A role's access to a key range.
  *
- * @param rangeEnd as in etcd's requests, see {@link KeyRange#of}
+ * @param rangeEnd the end of the range, encoded as in etcd's requests; see {@link KeyRange#of}
  */
 public record Permission(Access access, Bytes key, Bytes rangeEnd) {
-    /** For everything, in etcd's form. */
+    /** Read and write access to all keys, in etcd's encoding. */
     static final Permission ALL = new Permission(Access.READWRITE, Bytes.EMPTY, Bytes.wrap(new byte[] {0}));
 
-    /** To what. */
+    /** The kind of access that a permission grants. */
     public enum Access {
         READ,
         WRITE,
         READWRITE
     }
 
-    /** Whether there can be keys that it is for. */
+    /** Returns whether both the key and the key range are non-empty. */
     public boolean isValid() {
         return !key.isEmpty() && !keys().isEmpty();
     }
@@ -36,7 +36,10 @@ public record Permission(Access access, Bytes key, Bytes rangeEnd) {
         return access != Access.READ;
     }
 
-    /** Whether it is for what was given as the same keys; a role has one permission for these. */
+    /**
+     * Returns whether this permission has exactly the given key and range end. A role has at most one permission for
+     * each such pair.
+     */
     boolean isFor(Bytes otherKey, Bytes otherEnd) {
         return key.equals(otherKey) && rangeEnd.equals(otherEnd);
     }

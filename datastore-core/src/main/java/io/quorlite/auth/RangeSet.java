@@ -8,7 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The keys of some ranges, kept as few ranges that neither overlap nor touch each other, in order. Immutable. */
+/** A set of keys, stored as sorted ranges that neither overlap nor touch. Immutable. */
 final class RangeSet {
     private final List<KeyRange> ranges;
 
@@ -33,7 +33,7 @@ final class RangeSet {
         return new RangeSet(List.copyOf(merged));
     }
 
-    /** Whether it has every key that there could be in {@code range}. */
+    /** Returns whether this set contains every possible key in {@code range}. */
     boolean covers(KeyRange range) {
         int at = last(range.from());
         if (at < 0) {
@@ -43,13 +43,16 @@ final class RangeSet {
         return candidate.contains(range.from()) && reaches(candidate, range);
     }
 
-    /** Keys in order, looked up rather than walked through. */
+    /** A sorted collection of keys that supports seeking, so that callers need not iterate over all keys. */
     interface Keys {
-        /** The first at {@code key} or behind it; null for none. */
+        /** Returns the first key at or after {@code key}, or null if there is none. */
         @Nullable Bytes from(Bytes key);
     }
 
-    /** The first of {@code keys} that is in none of the ranges; null if all are. Asks once for each range at most. */
+    /**
+     * Returns the first of {@code keys} that is not in this set, or null if the set contains them all. Seeks once at
+     * the start and at most once per range.
+     */
     @Nullable Bytes firstOutside(Keys keys) {
         Bytes next = keys.from(Bytes.EMPTY);
         while (next != null) {
@@ -63,7 +66,7 @@ final class RangeSet {
         return null;
     }
 
-    /** Whether {@code range} ends at {@code key} or behind it. */
+    /** Returns whether {@code range} ends at or after {@code key}. */
     private static boolean reaches(KeyRange range, Bytes key) {
         return range.to() == null || range.to().compareTo(key) >= 0;
     }
@@ -72,7 +75,7 @@ final class RangeSet {
         return range.to() == null || (other.to() != null && range.to().compareTo(other.to()) >= 0);
     }
 
-    /** The last range that does not begin behind {@code key}; -1 for none. */
+    /** Returns the index of the last range that starts at or before {@code key}, or -1 if there is none. */
     private int last(Bytes key) {
         int low = 0;
         int high = ranges.size() - 1;

@@ -9,9 +9,11 @@ import io.quorlite.mvcc.Txn;
 import java.util.List;
 
 /**
- * What requests need, by etcd's rules: of a transaction everything in both branches, whichever it will take; on a lease the
- * right to write all keys that hang on it, as it can delete them. Each method throws an {@link AuthException} where the
- * rights are not enough. Stateless.
+ * Checks the permissions that requests need, following etcd's rules. A transaction needs the permissions of both
+ * branches, whichever it takes. Using a lease needs write permission on all attached keys, because the lease can delete
+ * them.
+ *
+ * <p>Each method throws an {@link AuthException} if a permission is missing. Stateless.
  */
 public final class RequestRights {
     private RequestRights() {}
@@ -59,12 +61,12 @@ public final class RequestRights {
         }
     }
 
-    /** To end a lease, to renew it, or to hang a key on it. */
+    /** Checks that the caller may revoke the lease, renew it, or attach a key to it. */
     public static void requireLease(Rights rights, long lease, LeaseTable leases) {
         rights.requireWriteOfAll(from -> leases.keyFrom(lease, from));
     }
 
-    /** To be told which keys hang on a lease. */
+    /** Checks that the caller may list the keys that are attached to a lease. */
     public static void requireKeys(Rights rights, List<Bytes> attached) {
         rights.requireUser();
         for (Bytes key : attached) {

@@ -8,25 +8,26 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a caller may, at one place in the log: the permissions of all the user's roles, merged. Each method returns where it
- * is allowed, and throws an {@link AuthException} with etcd's reason where not. Immutable and thread-safe.
+ * A caller's effective permissions at one log index: the union of the permissions of all the user's roles. Each
+ * {@code require} method returns normally if access is allowed, and otherwise throws an {@link AuthException} of the
+ * kind that etcd would report. Immutable and thread-safe.
  */
 public final class Rights {
     private static final RangeSet NO_KEYS = RangeSet.of(List.of());
 
-    /** Of the host, and of everybody where nobody has to say who they are. */
+    /** All permissions: used for the embedding application, and for every caller while authentication is disabled. */
     static final Rights ALL = new Rights(null, true, true, NO_KEYS, NO_KEYS);
 
-    /** Of who did not say. */
+    /** No permissions, because the caller is not authenticated. */
     static final Rights NOBODY = new Rights(Kind.USER_NAME_EMPTY, false, false, NO_KEYS, NO_KEYS);
 
-    /** Of who was somebody before. */
+    /** No permissions, because the caller's login is no longer valid. */
     static final Rights STALE = new Rights(Kind.AUTH_OLD_REVISION, false, false, NO_KEYS, NO_KEYS);
 
-    /** Of a user that there is not: a certificate may name one. */
+    /** No permissions, because the user does not exist. A client certificate can name such a user. */
     static final Rights UNKNOWN = new Rights(null, false, false, NO_KEYS, NO_KEYS);
 
-    private final @Nullable Kind obstacle; // to everything
+    private final @Nullable Kind obstacle; // if set, every check fails with this error
     private final boolean known;
     private final boolean root;
     private final RangeSet readable;
@@ -60,14 +61,14 @@ public final class Rights {
         return root;
     }
 
-    /** For what every user may. */
+    /** Checks that the caller is authenticated and that the login is still valid. */
     public void requireUser() {
         if (obstacle != null) {
             throw new AuthException(obstacle, "the caller has to prove who it is");
         }
     }
 
-    /** For what only users with the role root may. */
+    /** Checks that the caller has the role root. */
     public void requireRoot() {
         requireUser();
         if (!root) {
@@ -83,7 +84,9 @@ public final class Rights {
         require(writable, keys);
     }
 
-    /** For all keys of a set that may have many: it is asked for few of them. */
+    /**
+     * Checks write permission on all of {@code keys}. It seeks instead of iterating, so a large set is cheap to check.
+     */
     void requireWriteOfAll(RangeSet.Keys keys) {
         if (root) {
             return;

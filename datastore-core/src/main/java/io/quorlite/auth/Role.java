@@ -6,17 +6,17 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * A role, as recorded.
+ * A role as stored in its system record.
  *
- * @param created the revision of users and roles at which it came to be
- * @param permissions by key
+ * @param created the auth revision at which the role was created
+ * @param permissions sorted by key
  */
 record Role(String name, long created, List<Permission> permissions) {
     Role {
         permissions = List.copyOf(permissions);
     }
 
-    /** The same with a permission, in place of the one for the same keys. */
+    /** Returns a copy with the given permission, which replaces any permission for the same key range. */
     Role with(Permission permission) {
         List<Permission> more = new ArrayList<>(without(permission.key(), permission.rangeEnd()).permissions);
         more.add(permission);

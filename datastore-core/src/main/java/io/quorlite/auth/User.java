@@ -5,11 +5,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A user, as recorded.
+ * A user as stored in its system record.
  *
- * @param changed the revision of users and roles at which the user came to be or last got a password
- * @param password its hash, in whatever form hashes of passwords have; null for a user who has none and shows a certificate
- * @param grants the roles given, by name; of one that was deleted since nothing is left
+ * @param changed the auth revision at which the user was created or the password was last set
+ * @param password the password hash, in a format that is opaque here; null for a user that authenticates only with a
+ *     certificate
+ * @param grants the roles granted to the user; a grant has no effect after its role has been deleted
  */
 record User(String name, long changed, @Nullable String password, List<Grant> grants) {
     User {
@@ -17,9 +18,10 @@ record User(String name, long changed, @Nullable String password, List<Grant> gr
     }
 
     /**
-     * A role given to a user.
+     * A role granted to a user.
      *
-     * @param since the revision at which it was; a role of the same name that is younger is another one
+     * @param since the auth revision of the grant; the grant does not apply to a role of the same name that was created
+     *     later
      */
     record Grant(String role, long since) {}
 

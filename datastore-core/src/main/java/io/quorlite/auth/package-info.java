@@ -1,4 +1,7 @@
-/** Users, roles and what these may, as etcd has them: who calls, and whether the call is allowed. Pure. */
+/**
+ * Users, roles and permissions, as in etcd: identifies the caller and decides whether a call is authorized. Does no
+ * I/O.
+ */
 @NullMarked
 package io.quorlite.auth;
 

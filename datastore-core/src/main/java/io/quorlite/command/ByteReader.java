@@ -4,8 +4,8 @@ import io.quorlite.mvcc.Bytes;
 import java.util.Arrays;
 
 /**
- * Takes apart what {@link ByteWriter} wrote. Whatever the bytes are, it reads none outside the array and allocates no
- * more than the array holds; what does not fit is a {@link MalformedCommandException}. Not thread-safe.
+ * Decodes the output of {@link ByteWriter}. For any input, it never reads outside the array and never allocates more
+ * than the array's size; invalid input causes a {@link MalformedCommandException}. Not thread-safe.
  */
 final class ByteReader {
     private final byte[] array;
@@ -62,7 +62,9 @@ final class ByteReader {
         return value;
     }
 
-    /** A count of things of which each takes a byte at least. */
+    /**
+     * Reads an element count. Each element takes at least one byte, so a count above the remaining bytes is rejected.
+     */
     int count() {
         long count = number();
         if (count < 0 || count > remaining()) {

@@ -4,8 +4,8 @@ import io.quorlite.mvcc.Bytes;
 import java.util.Arrays;
 
 /**
- * A growable array that the codec writes to. Numbers are varints of seven bits a byte, low bits first; those that can
- * be negative are folded first, so that small ones stay short. Not thread-safe.
+ * A growable byte buffer for the codecs. Numbers are varints with seven bits per byte, low bits first. Signed numbers
+ * are ZigZag-encoded, so that small negative values stay short. Not thread-safe.
  */
 final class ByteWriter {
     private byte[] array;
@@ -24,7 +24,7 @@ final class ByteWriter {
         array[size++] = (byte) value;
     }
 
-    /** An unsigned number. */
+    /** Writes an unsigned varint. */
     void number(long value) {
         ensure(10);
         long rest = value;
@@ -35,12 +35,12 @@ final class ByteWriter {
         array[size++] = (byte) rest;
     }
 
-    /** A number that may be negative, folded so that the sign is the lowest bit. */
+    /** Writes a signed varint in ZigZag encoding: the sign is the lowest bit. */
     void signedNumber(long value) {
         number(value << 1 ^ value >> 63);
     }
 
-    /** Eight bytes, highest first: for ids, whose bits are all alike random. */
+    /** Writes eight bytes, big-endian. Used for random ids, which a varint would not shorten. */
     void fixedLong(long value) {
         ensure(8);
         for (int shift = 56; shift >= 0; shift -= 8) {
@@ -55,7 +55,7 @@ final class ByteWriter {
         }
     }
 
-    /** A length and as many bytes. */
+    /** Writes the length as a varint, followed by the bytes. */
     void bytes(Bytes value) {
         int length = value.length();
         number(length);

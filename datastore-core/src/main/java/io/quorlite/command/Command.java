@@ -6,7 +6,7 @@ import io.quorlite.mvcc.Txn;
 import io.quorlite.system.SystemTxn;
 import java.util.List;
 
-/** What the log replicates: a change that every replica applies alike, or refuses alike. */
+/** A change that is replicated through the log. Every replica applies or rejects it deterministically. */
 public sealed interface Command
         permits Command.Write,
                 Command.LeaseGrant,
@@ -25,15 +25,15 @@ public sealed interface Command
     /**
      * Grants a lease.
      *
-     * @param id chosen by the member that proposes, never 0
-     * @param ttlSeconds within the limits, which are checked before it is proposed
+     * @param id chosen by the proposing member; never 0
+     * @param ttlSeconds the time to live, already checked against the limits before the command is proposed
      */
     record LeaseGrant(long id, long ttlSeconds) implements Command {}
 
-    /** Ends a lease and deletes its keys, in key order, in one revision. */
+    /** Revokes a lease and deletes its keys, in key order and in one revision. */
     record LeaseRevoke(long id) implements Command {}
 
-    /** Records how much of their time leases have left, so that a new leader does not start them afresh. */
+    /** Records the remaining time of leases, so that a new leader does not reset them to their full TTL. */
     record LeaseCheckpoint(List<Remaining> leases) implements Command {
         public LeaseCheckpoint {
             leases = List.copyOf(leases);
@@ -46,12 +46,12 @@ public sealed interface Command
     /** Compacts the key space up to a main revision. */
     record Compact(long revision) implements Command {}
 
-    /** Changes records of the cluster's own, beside the key space. */
+    /** Changes system records (cluster metadata), which are stored separately from the key space. */
     record SystemWrite(SystemTxn txn) implements Command {}
 
     /**
-     * A client's command with whom it comes from: what it needs the caller must have when it is applied. Only there where
-     * callers have to say who they are; one that comes without is nobody's.
+     * A client's command together with its caller, whose permissions are checked when the command is applied. Used only
+     * while authentication is enabled; a client command without this wrapper then counts as unauthenticated.
      *
      * @param command a {@link Write}, {@link LeaseGrant}, {@link LeaseRevoke} or {@link Compact}
      */
@@ -62,7 +62,7 @@ public sealed interface Command
             }
         }
 
-        /** Whether it is what clients ask for. */
+        /** Returns whether {@code command} is of a type that clients can request. */
         public static boolean isClients(Command command) {
             return command instanceof Write
                     || command instanceof LeaseGrant
@@ -72,16 +72,17 @@ public sealed interface Command
     }
 
     /**
-     * Has every member know a user by a token, for as long as it is used.
+     * Registers a user's login token on every member. The token stays valid for as long as it is in use.
      *
-     * @param since the revision of users and roles at which the user's password was shown
-     * @param token its hash: who reads the log must not be able to use it
+     * @param since the auth revision at which the user's password was verified
+     * @param token the hash of the token, so that the token cannot be obtained from the log
      */
     record Login(String user, long since, Bytes token) implements Command {}
 
     /**
-     * A command that takes effect in an entry of {@code term} only, and nothing does in any other. For what a leader
-     * decides by its own clock: a proposal of its may still reach the log of a successor, who knows better.
+     * A command that takes effect only if its log entry has the given {@code term}, and is a no-op otherwise. Used for
+     * decisions that a leader makes by its own clock: its proposal can still reach the log of a later leader, which has
+     * newer information.
      */
     record InTerm(long term, Command command) implements Command {
         public InTerm {

@@ -8,28 +8,28 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The binary form of a batch of proposals, which is an entry of the replicated log.
+ * Encodes and decodes a batch of proposals, which forms one entry of the replicated log.
  *
  * <pre>
  * entry     version(1 byte, 1)  count(4 bytes)  proposal*
  * proposal  origin(8 bytes)  sequence(varint)  kind(1 byte)  body
  * body      1 single operation   op
- *           2 transaction        compares, success, failure: each count(varint) and as many
+ *           2 transaction        compares, success, failure: each a count(varint) and that many elements
  *           3 lease grant        id(8 bytes)  ttl seconds(signed varint)
  *           4 lease revoke       id(8 bytes)
- *           5 lease checkpoint   count(varint), as many id(8 bytes)  remaining seconds(signed varint)
+ *           5 lease checkpoint   count(varint), then per lease: id(8 bytes)  remaining seconds(signed varint)
  *           6 compact            revision(signed varint)
- *           7 in term            term(varint)  kind(1 byte)  body, not again of this kind
- *           8 system write       {@link SystemTxnCodec}'s
- *           9 step of a restore  {@link RestoreStepCodec}'s
- *           10 by a caller       0 for the host, or 1, user(length, bytes), since(varint); then kind(1 byte)  body of what
- *                                clients ask for
+ *           7 in term            term(varint)  kind(1 byte)  body of any kind except 7
+ *           8 system write       see {@link SystemTxnCodec}
+ *           9 restore step       see {@link RestoreStepCodec}
+ *           10 with a caller     0 for the host, or 1, user(length, bytes), since(varint); then kind(1 byte) and
+ *                                body of a client command
  *           11 login             user(length, bytes)  since(varint)  hash of the token(length, bytes)
- *           12 round of an SQL database  {@link SqlRoundCodec}'s
+ *           12 SQL commit group  see {@link SqlRoundCodec}
  * </pre>
  *
- * <p>Operations and compares are {@link TxnCodec}'s. Numbers are big-endian where fixed; see {@link ByteWriter} for the
- * others. A format once released stays readable: the golden files of the tests hold it.
+ * <p>See {@link TxnCodec} for operations and compares. Fixed-size numbers are big-endian; see {@link ByteWriter} for
+ * varints. A released format must stay readable, which the tests check with golden files.
  *
  * <p>Stateless and thread-safe.
  */
@@ -57,10 +57,10 @@ public final class CommandCodec {
     private CommandCodec() {}
 
     /**
-     * The entry for {@code proposals}.
+     * Encodes {@code proposals} as one log entry.
      *
-     * @param bytesExpected about how long it will be, which saves making room for it in steps
-     * @throws IllegalArgumentException if transactions are nested too deep
+     * @param bytesExpected the estimated size, used to presize the buffer
+     * @throws IllegalArgumentException if transactions are nested too deeply
      */
     public static byte[] encode(List<Proposal> proposals, int bytesExpected) {
         ByteWriter out = new ByteWriter(HEADER_BYTES + bytesExpected);
@@ -75,9 +75,10 @@ public final class CommandCodec {
     }
 
     /**
-     * The proposals of an entry, in order.
+     * Decodes the proposals of a log entry, in order.
      *
-     * @throws MalformedCommandException if {@code entry} is not a whole entry of a version known here, and nothing else
+     * @throws MalformedCommandException if {@code entry} is truncated or otherwise invalid, has trailing bytes, or has
+     *     an unknown version
      */
     public static List<Proposal> decode(byte[] entry) {
         ByteReader in = new ByteReader(entry);

@@ -5,8 +5,8 @@ import io.quorlite.mvcc.Op;
 import java.util.List;
 
 /**
- * The numbers that stand for enum constants in the log. They are places in these lists, not ordinals: an enum may be
- * put into another order, a list may only grow at its end.
+ * The numeric codes of enum constants in the log. A code is an index into one of these lists, not an ordinal, so an
+ * enum may be reordered. The lists may only be appended to.
  */
 final class EnumCodes<E extends Enum<E>> {
     static final EnumCodes<Op.SortOrder> ORDERS =

@@ -1,6 +1,6 @@
 package io.quorlite.command;
 
-/** Bytes that are not a batch of proposals in a format known here. */
+/** Thrown if bytes cannot be decoded as a batch of proposals in a known format. */
 public final class MalformedCommandException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -1,10 +1,10 @@
 package io.quorlite.command;
 
 /**
- * Names a proposal so that the member that made it finds it again in the committed stream.
+ * Identifies a proposal, so that the proposing member recognizes it among the committed entries.
  *
- * @param origin drawn at random at each start of a member, so that a restarted one does not take
- *     its earlier life's for its own
- * @param sequence counts the proposals of that origin
+ * @param origin generated randomly each time a member starts, so that it does not mistake proposals from before a
+ *     restart for current ones
+ * @param sequence a counter of the proposals of that origin
  */
 public record RequestId(long origin, long sequence) {}

@@ -3,27 +3,28 @@ package io.quorlite.command;
 import io.quorlite.mvcc.Bytes;
 
 /**
- * A step of loading a backup into a running cluster: it comes to all members through the log in pieces, lies beside the
- * data, and takes its place with the last step. One restore at a time; what is of another does nothing.
+ * A step of restoring a backup into a running cluster. The backup is replicated to all members through the log in
+ * chunks, is staged next to the live data, and replaces that data in the last step. Only one restore runs at a time;
+ * steps with the id of another restore are ignored.
  */
 public sealed interface RestoreStep extends Command {
-    /** Of the restore, drawn by the member that proposes it. */
+    /** Returns the id of the restore, which the proposing member generates randomly. */
     long id();
 
-    /** Makes room for a backup of so many bytes, in the place of one that was not loaded. */
+    /** Starts staging a backup of the given size, discarding any staged backup that was not loaded. */
     record Begin(@Override long id, long bytes) implements RestoreStep {}
 
-    /** Adds a piece behind those that are there. */
+    /** Appends a chunk to the staged backup. */
     record Piece(@Override long id, long offset, Bytes data) implements RestoreStep {}
 
     /**
-     * Has the backup take the place of all keys and leases, with the end of the entry that this is in.
+     * Replaces all keys and leases with the staged backup, at the end of the log entry that contains this step.
      *
-     * @param hash of all pieces
-     * @param revision that the cluster goes on from; all before are compacted
+     * @param hash the hash of all chunks
+     * @param revision the revision from which the cluster continues; all earlier revisions are compacted
      */
     record Load(@Override long id, long hash, long revision) implements RestoreStep {}
 
-    /** Forgets the pieces. */
+    /** Discards the staged chunks. */
     record Drop(@Override long id) implements RestoreStep {}
 }

@@ -1,12 +1,12 @@
 package io.quorlite.command;
 
 /**
- * The binary form of a step of a restore.
+ * Encodes and decodes a {@link RestoreStep}.
  *
  * <pre>
  * body   format(1 byte, 1)  kind(1 byte)  id(8 bytes)  and then
  *        1 begin  bytes(varint)
- *        2 piece  offset(varint)  data(length, bytes)
+ *        2 chunk  offset(varint)  data(length, bytes)
  *        3 load   hash(8 bytes)  revision(varint)
  *        4 drop
  * </pre>

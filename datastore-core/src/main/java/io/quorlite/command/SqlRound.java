@@ -4,16 +4,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Transactions of an SQL database that its leader ran one after the other, and that are committed together. It says on which
- * state it was made, and does nothing on any other.
+ * A commit group: transactions of one SQL database that the leader ran in sequence and that are committed together. It
+ * identifies the state on which it was built, and is a no-op on any other state.
  *
  * @param database the id of the database
- * @param sequence one more than that of the round before
- * @param baseHash the hash of all results before this round
- * @param resultHash the same with this round's
- * @param alone whether it has one transaction that the commit itself may refuse: constraints are checked there
- * @param withoutKeys whether foreign keys are neither checked nor followed in it
- * @param timeMillis the leader's clock when it began
+ * @param sequence the previous commit group's sequence number plus one
+ * @param baseHash the running hash of all statement results before this group
+ * @param resultHash the running hash including this group's results
+ * @param alone whether the group is a single transaction whose commit can fail, because constraints are checked at
+ *     commit
+ * @param withoutKeys whether foreign key checks and actions are disabled for the group
+ * @param timeMillis the leader's clock when the group began
  */
 public record SqlRound(
         long database,
@@ -29,13 +30,19 @@ public record SqlRound(
         transactions = List.copyOf(transactions);
     }
 
-    /** The round that an entry of {@code term} has in a command; null where it is none, or was bound to another term. */
+    /**
+     * Returns the commit group in a command from a log entry of {@code term}, or null if the command is not a commit
+     * group or is bound to another term.
+     */
     public static @Nullable SqlRound in(Command command, long term) {
         Command free = command instanceof InTerm bound && bound.term() == term ? bound.command() : command;
         return free instanceof SqlRound round ? round : null;
     }
 
-    /** Whether it is the same one, as it comes back from the log: nobody draws the same seeds twice. */
+    /**
+     * Returns whether {@code other} is this commit group, for example as read back from the log. The transactions'
+     * random seeds distinguish groups that are otherwise equal.
+     */
     public boolean isSame(SqlRound other) {
         return sequence == other.sequence
                 && baseHash == other.baseHash

@@ -10,18 +10,18 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The binary form of a round of an SQL database.
+ * Encodes and decodes a commit group of an SQL database.
  *
  * <pre>
  * body         format(1 byte, 1)  database(varint)  sequence(varint)  base hash(8 bytes)  result hash(8 bytes)
- *              flags(1 byte; bit 0: alone, bit 1: without keys)  time in ms(8 bytes)
- *              texts: count(varint), each length(varint) and UTF-8; a text is there once
- *              transactions: count(varint), each
- * transaction  seed(8 bytes)  statements: count(varint), each
- * statement    number of its text(varint)  ms after the round's time(signed varint)
- *              flags(varint; bit 0: counts, bit 1: has a memory, from bit 2: timeless functions)
- *              where it has a memory: last rowid(signed varint)  changes(varint)
- *              result code(varint)  parameters: count(varint) and as many values
+ *              flags(1 byte; bit 0: alone, bit 1: foreign keys off)  time in ms(8 bytes)
+ *              distinct SQL strings: count(varint), each length(varint) and UTF-8
+ *              transactions: count(varint)  transaction*
+ * transaction  seed(8 bytes)  statements: count(varint)  statement*
+ * statement    index of its SQL string(varint)  ms after the group's time(signed varint)
+ *              flags(varint; bit 0: counts changes, bit 1: has session state, from bit 2: timeless functions)
+ *              if it has session state: last rowid(signed varint)  changes(varint)
+ *              result code(varint)  parameters: count(varint)  value*
  * value        tag(1 byte): 0 null, 1 integer(signed varint), 2 real(8 bytes), 3 text, 4 blob (length(varint), bytes)
  * </pre>
  *
@@ -67,7 +67,7 @@ final class SqlRoundCodec {
         }
     }
 
-    /** The number of each text; adds them to {@code inOrder}. */
+    /** Returns the index of each distinct SQL string, and appends the strings to {@code inOrder}. */
     private static Map<String, Integer> texts(SqlRound round, List<String> inOrder) {
         Map<String, Integer> numbers = new TreeMap<>();
         for (SqlTransaction transaction : round.transactions()) {

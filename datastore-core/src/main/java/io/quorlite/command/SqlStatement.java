@@ -4,13 +4,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A statement that every member runs alike.
+ * An SQL statement with the inputs that every member needs to run it deterministically.
  *
- * @param delayMillis its time, counted from the round's; negative where its client asked before that round began
- * @param counts whether the number of rows that it changed belongs to its result
- * @param timeless functions that must not ask for the present in it, a bit for each
- * @param memory what {@code last_insert_rowid()} and {@code changes()} say at its beginning; null where it does not ask
- * @param resultCode SQLite's; 0 where it went well. One that failed may have left rows behind.
+ * @param delayMillis the statement's time, relative to the start of its commit group; negative if the client issued it
+ *     before the group began
+ * @param counts whether the number of changed rows is part of the result
+ * @param timeless a bit mask of the functions that must not read the current time in this statement
+ * @param memory the values of {@code last_insert_rowid()} and {@code changes()} at the start of the statement; null if
+ *     the statement does not use them
+ * @param resultCode SQLite's result code, 0 on success. A failed statement may still have changed rows.
  */
 public record SqlStatement(
         String text,
@@ -24,10 +26,13 @@ public record SqlStatement(
         parameters = List.copyOf(parameters);
     }
 
-    /** Of its numbers and flags. */
+    /** An upper bound for the encoded size of a statement's numbers and flags. */
     private static final int NUMBERS_BYTES = 40;
 
-    /** What it takes in the log at most, without its text: that is there once for all that have the same. */
+    /**
+     * Returns an upper bound for the encoded size in the log. It excludes the SQL string, which is stored once per
+     * commit group.
+     */
     public long bytes() {
         long bytes = NUMBERS_BYTES;
         for (SqlValue parameter : parameters) {
@@ -36,7 +41,7 @@ public record SqlStatement(
         return bytes;
     }
 
-    /** What a text has in UTF-8. */
+    /** Returns the length of {@code text} in UTF-8 bytes. */
     public static long textBytes(String text) {
         long bytes = text.length();
         for (int i = 0; i < text.length(); i++) {
@@ -46,11 +51,13 @@ public record SqlStatement(
         return bytes;
     }
 
-    /** The same with SQLite's result code. */
+    /** Returns a copy of this statement with the given SQLite result code. */
     public SqlStatement failedWith(int code) {
         return new SqlStatement(text, delayMillis, counts, timeless, memory, code, parameters);
     }
 
-    /** What a client's earlier statements left for it. */
+    /**
+     * The values of {@code last_insert_rowid()} and {@code changes()} that the client's earlier statements produced.
+     */
     public record Memory(long lastRowid, long changes) {}
 }

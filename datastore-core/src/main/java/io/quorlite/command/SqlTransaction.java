@@ -3,9 +3,9 @@ package io.quorlite.command;
 import java.util.List;
 
 /**
- * What one client changed together.
+ * The statements of one client transaction.
  *
- * @param seed of all chance in it
+ * @param seed the seed for all random values in the transaction
  */
 public record SqlTransaction(long seed, List<SqlStatement> statements) {
     public SqlTransaction {

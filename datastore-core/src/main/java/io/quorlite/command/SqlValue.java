@@ -7,10 +7,10 @@ import org.jspecify.annotations.Nullable;
 public sealed interface SqlValue {
     SqlValue NULL = new Null();
 
-    /** Of its type and length. */
+    /** An upper bound for the encoded size of a value's type tag and length. */
     int LENGTH_BYTES = 6;
 
-    /** No value. */
+    /** SQL NULL. */
     record Null() implements SqlValue {}
 
     record Int(long value) implements SqlValue {}
@@ -22,8 +22,11 @@ public sealed interface SqlValue {
     record Blob(Bytes value) implements SqlValue {}
 
     /**
-     * @param value null, {@link Long}, {@link Double}, {@link String} or {@code byte[]}, which is not to be written to again
-     * @throws IllegalArgumentException for anything else
+     * Wraps a Java value.
+     *
+     * @param value null, {@link Long}, {@link Double}, {@link String} or {@code byte[]}; an array is not copied and
+     *     must not be modified afterwards
+     * @throws IllegalArgumentException for any other type
      */
     static SqlValue of(@Nullable Object value) {
         if (value == null) {
@@ -44,7 +47,7 @@ public sealed interface SqlValue {
         throw new IllegalArgumentException("none of SQLite's storage classes: " + value.getClass());
     }
 
-    /** What it takes in the log at most. */
+    /** Returns an upper bound for the encoded size in the log. */
     default long bytes() {
         if (this instanceof Text text) {
             return LENGTH_BYTES + SqlStatement.textBytes(text.value);
@@ -52,7 +55,7 @@ public sealed interface SqlValue {
         return LENGTH_BYTES + (this instanceof Blob blob ? blob.value.length() : Long.BYTES);
     }
 
-    /** What {@link #of} took. An array is not to be written to. */
+    /** Returns the Java value, as accepted by {@link #of}. A returned array must not be modified. */
     default @Nullable Object toObject() {
         if (this instanceof Int number) {
             return number.value;

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The binary form of a change of system records.
+ * Encodes and decodes a transaction on system records.
  *
  * <pre>
  * body       format(1 byte, 1)  count(varint) condition*  count(varint) change*
@@ -15,8 +15,8 @@ import java.util.List;
  * change     name(length, bytes)  1, value(length, bytes), or 0 for a deletion
  * </pre>
  *
- * <p>The format is a number of its own: what conditions and changes can say may grow without a new version of all
- * entries. The limits of {@link SystemTxn} hold when it is read, too. Stateless.
+ * <p>The format has its own version number, so conditions and changes can be extended without a new version of the
+ * entry format. Decoding also enforces the limits of {@link SystemTxn}. Stateless.
  */
 final class SystemTxnCodec {
     private static final int FORMAT = 1;
@@ -85,7 +85,7 @@ final class SystemTxnCodec {
         out.bytes(Bytes.wrap(name.getBytes(StandardCharsets.US_ASCII)));
     }
 
-    /** Bytes that are not ASCII become characters that no name has. */
+    /** Reads a record name. Non-ASCII bytes decode to replacement characters, which name validation rejects. */
     private static String readName(ByteReader in) {
         return new String(in.bytes().unsafeArray(), StandardCharsets.US_ASCII);
     }

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The binary form of transactions.
+ * Encodes and decodes key-value transactions.
  *
  * <pre>
  * compare   target + 8 * relation(1 byte)  range  number(signed varint), or value for target VALUE
@@ -24,8 +24,8 @@ import java.util.List;
  *           2 no end    from
  * </pre>
  *
- * Keys and values are a length(varint) and their bytes. The numbers of enum constants are in the arrays below and stay
- * as they are when the enums change.
+ * Keys and values are a length(varint) and their bytes. The codes of enum constants are defined in {@link EnumCodes}
+ * and do not change when the enums do.
  */
 final class TxnCodec {
     private static final int PUT = 1;

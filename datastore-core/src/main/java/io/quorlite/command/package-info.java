@@ -1,6 +1,4 @@
-/**
- * What goes into the replicated log: commands, and the versioned binary form of a batch of them.
- */
+/** The commands in the replicated log, and the versioned binary encoding of a batch of commands. */
 @NullMarked
 package io.quorlite.command;
 

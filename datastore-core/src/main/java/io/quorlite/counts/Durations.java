@@ -2,18 +2,26 @@ package io.quorlite.counts;
 
 import java.util.List;
 
-/** How long something took each time, as counts of durations between fixed bounds. They only grow. Thread-safe. */
+/** A latency histogram with fixed bucket bounds. Its counts never decrease. Thread-safe. */
 public interface Durations {
-    /** The upper ends of the buckets, each its own; what took longer than the last is in one bucket more. */
+    /**
+     * Returns the inclusive upper bounds of the buckets, in nanoseconds. One additional bucket counts the durations
+     * above the last bound.
+     */
     List<Long> boundsNanos();
 
-    /** How often it took longer than the bound before {@code bucket}, and no longer than its own. */
+    /**
+     * Returns the number of durations in one bucket: those above the previous bound and at most this bucket's bound.
+     * The count is not cumulative.
+     *
+     * @param bucket from 0 to the number of bounds, inclusive
+     */
     long count(int bucket);
 
-    /** All durations together. */
+    /** Returns the sum of all recorded durations, in nanoseconds. */
     long sumNanos();
 
-    /** How often it happened. */
+    /** Returns the number of recorded durations. */
     default long total() {
         long total = 0;
         for (int bucket = 0; bucket <= boundsNanos().size(); bucket++) {

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Takes durations from any thread, none of which waits for another. */
+/** A latency histogram that any thread can record into without blocking. */
 public final class Histogram implements Durations {
     private final long[] boundsNanos;
     private final LongAdder[] buckets;
@@ -18,7 +18,7 @@ public final class Histogram implements Durations {
         }
     }
 
-    /** With these bounds, which rise. */
+    /** Creates a histogram with the given bucket bounds, which must be strictly increasing. */
     public static Histogram of(long... boundsNanos) {
         for (int i = 1; i < boundsNanos.length; i++) {
             if (boundsNanos[i - 1] >= boundsNanos[i]) {
@@ -28,7 +28,7 @@ public final class Histogram implements Durations {
         return new Histogram(boundsNanos.clone());
     }
 
-    /** With so many bounds, each but the first twice the one before. */
+    /** Creates a histogram with {@code bounds} bucket bounds, starting at {@code firstNanos} and doubling each time. */
     public static Histogram doubling(long firstNanos, int bounds) {
         long[] all = new long[bounds];
         for (int i = 0; i < bounds; i++) {

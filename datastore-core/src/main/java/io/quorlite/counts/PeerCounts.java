@@ -1,11 +1,11 @@
 package io.quorlite.counts;
 
 /**
- * What a member has counted of its exchange with another one, since it was opened.
+ * A member's network metrics for one peer, counted since the member was opened.
  *
- * @param sentBytes in whole frames, before encryption; known a few seconds late, as {@code receivedBytes}
- * @param failures connections to it that could not be made, or were lost
- * @param roundTrips how long it took to answer a question that costs it nothing
+ * @param sentBytes the size of complete frames before encryption; like {@code receivedBytes}, it lags by a few seconds
+ * @param failures the number of connections to the peer that could not be established or were lost
+ * @param roundTrips the round-trip times of pings to the peer
  */
 public record PeerCounts(
         long memberId, boolean connected, long sentBytes, long receivedBytes, long failures, Durations roundTrips) {}

@@ -1,6 +1,6 @@
 /**
- * What parts count of their work, for those who watch over a member: figures in plain Java, which whoever renders them
- * reads as they stand. No metrics library, and no names of metrics.
+ * Metrics of a member's components as plain Java values, which an exporter reads on demand. This package uses no
+ * metrics library and defines no metric names.
  */
 @NullMarked
 package io.quorlite.counts;

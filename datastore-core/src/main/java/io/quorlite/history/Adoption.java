@@ -22,16 +22,16 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.sqlite.SQLiteConnection;
 
-/** Gives the database of a member that does not run to another cluster. Stateless. */
+/** Reassigns the database file of a stopped member to another cluster. Stateless. */
 public final class Adoption {
     private Adoption() {}
 
     /**
-     * Reads the history as a start does, but keeps no index of it: a command has less memory than a member. Then the
-     * database is the cluster's, durably with all that it has applied.
+     * Verifies the database as a member does at startup, then sets its cluster id and syncs it with everything that it
+     * has applied. It builds no key index, because a CLI command has less memory than a member.
      *
-     * @param file the process has it for itself
-     * @throws io.quorlite.sqlite.CorruptDatabaseException if anything read is damaged
+     * @param file a database to which this process has exclusive access
+     * @throws io.quorlite.sqlite.CorruptDatabaseException if any record that is read is corrupt
      */
     public static StorePosition adopt(Path file, long clusterId) throws IOException {
         SqliteDatabase<RowReader> database = SqliteStore.openLoaded(file, 1);
@@ -59,12 +59,15 @@ public final class Adoption {
             }
         }
         try (Statement statement = connection.createStatement()) {
-            statement.execute("PRAGMA wal_checkpoint(TRUNCATE)"); // which syncs
+            statement.execute("PRAGMA wal_checkpoint(TRUNCATE)"); // also syncs the file
         }
         return StorePosition.of(meta);
     }
 
-    /** How many rounds each SQL database has had by what the keys' store says, by id; 0 for one that is new. */
+    /**
+     * Returns the number of commit groups that the key-value store has recorded for each SQL database, by database id.
+     * A new database has 0.
+     */
     public static SortedMap<Long, Long> rounds(Path file) {
         List<SystemRecord> records = StoreFile.records(file);
         TreeMap<Long, Long> rounds = new TreeMap<>();
@@ -73,7 +76,9 @@ public final class Adoption {
         return rounds;
     }
 
-    /** Has the store say that SQL databases have had so many rounds, by id. Others stay as they are. */
+    /**
+     * Overwrites the recorded number of commit groups for the given SQL database ids. Other databases are not affected.
+     */
     public static void recount(Path file, Map<Long, Long> rounds) throws IOException {
         if (rounds.isEmpty()) {
             return;

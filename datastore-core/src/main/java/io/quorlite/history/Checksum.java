@@ -8,10 +8,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32C;
 
 /**
- * The checksums of stored records. Not thread-safe: it keeps a scratch buffer; each connection has its own.
+ * Computes the checksums of stored records. Not thread-safe, because it has a scratch buffer; each connection has its
+ * own instance.
  *
- * <p>A row of the history carries two CRC-32C in one number, so that a scan that does not
- * want values need not read them:
+ * <p>A history row's checksum packs two CRC-32C values into one number, so that a scan can verify rows without reading
+ * their values:
  *
  * <pre>
  *   63                            32 31                             0
@@ -28,13 +29,13 @@ final class Checksum {
     private final ByteBuffer head = ByteBuffer.allocate(HEAD_BYTES);
     private final ByteBuffer numbers = ByteBuffer.allocate(Long.BYTES);
 
-    /** The checksum of a history row. */
+    /** Returns the checksum of a history row. */
     long ofRow(long packed, KeyValue kv) {
         int value = ofValue(kv.value());
         return join(ofHead(packed, kv.key(), kv.createRevision(), kv.version(), kv.lease(), value), value);
     }
 
-    /** Whether everything of a row but its value is what was written. */
+    /** Returns whether all columns of a row except the value match the stored checksum. */
     boolean headMatches(long stored, long packed, KeyValue kv) {
         return headMatches(stored, packed, kv.key(), kv.createRevision(), kv.version(), kv.lease());
     }
@@ -47,7 +48,7 @@ final class Checksum {
         return (int) stored == ofValue(value);
     }
 
-    /** The checksum of a record that is nothing but numbers. */
+    /** Returns the checksum of a record that consists only of numbers. */
     long ofNumbers(long... record) {
         crc.reset();
         for (long number : record) {
@@ -57,7 +58,7 @@ final class Checksum {
         return crc.getValue();
     }
 
-    /** The checksum of a system record, never negative. */
+    /** Returns the checksum of a system record, which is never negative. */
     long ofRecord(SystemRecord record) {
         byte[] name = record.name().getBytes(StandardCharsets.UTF_8);
         crc.reset();

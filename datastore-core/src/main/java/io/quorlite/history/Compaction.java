@@ -9,23 +9,25 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Removes what compactions superseded, in small slices between batches. Belongs to the apply thread.
+ * Deletes the rows that compactions have superseded, in small slices between applied batches. Used only by the apply
+ * thread.
  *
- * <p>A round gathers superseded revisions from the index, a number of keys at a time; deletes their rows in order of
- * revision, which empties whole pages instead of touching many; and gives free pages back. Nothing of this needs
- * saving: a restart loads the rows that are still there and begins the round again, and finds only what is left.
+ * <p>A sweep has three phases. It collects superseded revisions from the index, a bounded number of keys at a time. It
+ * deletes their rows in revision order, which empties whole pages instead of touching many. Then it returns free pages
+ * to the file system. Progress is not persisted: after a restart the sweep starts over and finds only the remaining
+ * rows.
  */
 final class Compaction {
-    /** Gathered revisions are held in memory; a round with more goes in several passes. */
+    /** The number of collected revisions at which a pass ends, to limit memory. A larger sweep takes several passes. */
     private static final int GATHERED_MAX = 200_000;
 
-    /** A visit to the index costs about a twentieth of a deleted row. */
+    /** Visiting a key in the index costs about a twentieth as much as deleting a row. */
     private static final int KEYS_PER_ROW = 20;
 
-    /** Moving a page to the file's front costs about as much as deleting some rows. */
+    /** The cost of moving one page toward the start of the file, in row deletions. */
     private static final int ROWS_PER_PAGE = 16;
 
-    /** Free pages up to this share of the file stay for the rows to come. */
+    /** Free pages are kept for future rows, up to the page count divided by this number. */
     private static final int FREE_SHARE = 8;
 
     private static final int FREE_PAGES_MIN = 128;
@@ -59,16 +61,16 @@ final class Compaction {
         this.phase = Phase.IDLE;
     }
 
-    /** Whether there is anything left to do. */
+    /** Returns whether a sweep is in progress or due. */
     boolean isPending() {
         return phase != Phase.IDLE || writer.sweptRevision() < writer.compactRevision();
     }
 
     /**
-     * Does a slice, in a transaction of its own.
+     * Runs one slice of the sweep, in its own transaction.
      *
-     * @param rowsMax how many rows to delete at most, or other work worth as much
-     * @return whether nothing is left
+     * @param rowsMax the maximum number of rows to delete, or the equivalent amount of other work
+     * @return whether the sweep is complete
      */
     boolean slice(int rowsMax) {
         try {
@@ -120,7 +122,8 @@ final class Compaction {
     }
 
     /**
-     * Deletes the next rows up to the first that stays, by one statement: one for each row costs three times as much.
+     * Deletes the next run of consecutive superseded rows with one statement. One statement per row would cost three
+     * times as much.
      */
     private void deleteRun(int end) throws SQLException {
         long first = gathered[deleted];

@@ -1,9 +1,9 @@
 package io.quorlite.history;
 
 /**
- * A consistent copy of a database, by its own numbers.
+ * Describes a consistent copy of a database, as read from the copy's own metadata.
  *
- * @param position what it contains
- * @param bytes the file's length
+ * @param position the applied index and revisions that the copy contains
+ * @param bytes the file size
  */
 public record CopiedDatabase(StorePosition position, long bytes) {}

@@ -11,11 +11,11 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 
-/** Proves a copy of a store sound. Stateless. */
+/** Verifies the integrity of a copy of the store's database. Stateless. */
 final class CopyCheck {
     private CopyCheck() {}
 
-    /** Reads a copy's numbers; of everything else it looks at nothing. */
+    /** Reads a copy's position and size. It checks only the schema and the meta row. */
     static CopiedDatabase numbers(Path copy) throws IOException {
         try (Connection connection = DatabaseCopies.open(copy)) {
             Schema.check(connection);
@@ -30,9 +30,9 @@ final class CopyCheck {
     }
 
     /**
-     * Verifies every record of a copy, that none is missing, and the trees they are in.
+     * Verifies the checksum of every record in a copy, that no record is missing, and the b-trees.
      *
-     * @throws CorruptDatabaseException if it is not sound
+     * @throws CorruptDatabaseException if a check fails
      */
     static CopiedDatabase verify(Path copy, Pace pace) throws IOException {
         CopiedDatabase numbers = numbers(copy);

@@ -11,15 +11,18 @@ import java.nio.file.Path;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** The SQL databases that lie behind a store in the same file, each named by its id in hex. Stateless. */
+/**
+ * The SQL databases that are appended to a key-value store's database in the same file, each named by its id in hex.
+ * Stateless.
+ */
 public final class DatabasesBehind {
     private DatabasesBehind() {}
 
     /**
-     * Finds them: exactly those that the store names.
+     * Locates the appended databases and checks that they are exactly those listed in the store's system records.
      *
-     * @param end where they end
-     * @throws DamagedBundleException if others are there, or fewer
+     * @param end the file offset at which the appended databases end
+     * @throws DamagedBundleException if a database is missing or unexpected
      */
     public static Bundle in(Path file, long end) throws IOException {
         Bundle bundle = Bundle.read(file, DatabaseCopies.length(file), end);
@@ -33,12 +36,13 @@ public final class DatabasesBehind {
     }
 
     /**
-     * Makes files of them, durably; the store is alone in its file then.
+     * Durably extracts the appended databases into separate files. Afterwards {@code file} contains only the key-value
+     * store.
      *
-     * @param directory is made where it is missing
-     * @param shift how much higher their ids are there
-     * @return false where there are none
-     * @throws DamagedBundleException if they are not whole
+     * @param directory the target directory, created if missing
+     * @param shift added to each database id to form its file name
+     * @return false if there are no appended databases
+     * @throws DamagedBundleException if the databases are incomplete or corrupt
      */
     static boolean take(Path file, Path directory, long shift) throws IOException {
         Bundle bundle = in(file, Files.size(file));

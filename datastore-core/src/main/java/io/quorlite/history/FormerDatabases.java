@@ -12,8 +12,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Databases whose place a backup has taken, beside the one that did: as they were, until they are made into backups
- * themselves. Their names end with the revision at which the data begins that came after them. Stateless.
+ * Names and finds the databases that a restore has replaced. They are kept unchanged next to the live database until
+ * they are converted into backups. Each name ends with the first revision of the restored data that replaced it.
+ * Stateless.
  */
 public final class FormerDatabases {
     private static final String BEFORE = ".before-";
@@ -21,17 +22,23 @@ public final class FormerDatabases {
 
     private FormerDatabases() {}
 
-    /** Where the database {@code file} is kept as it was before the backup came whose data begins at {@code revision}. */
+    /**
+     * Returns the path at which the database {@code file} is kept after a restore whose data starts at
+     * {@code revision}.
+     */
     static Path nameOf(Path file, long revision) {
         return DatabaseFiles.sibling(file, BEFORE + revision);
     }
 
-    /** Where the SQL databases are that go with {@code former}; not there where these stayed in use. */
+    /**
+     * Returns the directory of the SQL databases that belong to the replaced database {@code former}. The directory
+     * does not exist if the restore left the SQL databases in use.
+     */
     public static Path databasesOf(Path former) {
         return DatabaseFiles.sibling(former, "-sql");
     }
 
-    /** Deletes {@code former} with its SQL databases. */
+    /** Deletes the replaced database {@code former} and its SQL databases. */
     public static void delete(Path former) throws IOException {
         deleteDirectory(databasesOf(former));
         Files.deleteIfExists(former);
@@ -48,22 +55,22 @@ public final class FormerDatabases {
         }
     }
 
-    /** Where a backup is made of it. */
+    /** Returns the path of the backup that is made from the database that the restore at {@code revision} replaced. */
     public static Path backupOf(Path file, long revision) {
         return file.resolveSibling("before-" + revision + ".db");
     }
 
-    /** Those there are of the database {@code file}, the oldest first. */
+    /** Returns the replaced versions of the database {@code file}, oldest first. */
     public static List<Path> of(Path file) throws IOException {
         return matching(file, Pattern.compile(Pattern.quote(file.getFileName() + BEFORE) + "(\\d{1,18})"));
     }
 
-    /** The backups that were made of such, the oldest first. */
+    /** Returns the backups that were made from replaced versions of the database {@code file}, oldest first. */
     public static List<Path> backups(Path file) throws IOException {
         return matching(file, BACKUP);
     }
 
-    /** Where the revisions begin of the backup that took the place of {@code former}. */
+    /** Returns the first revision of the restored data that replaced {@code former}. */
     public static long revisionAfter(Path former) {
         String name = String.valueOf(former.getFileName());
         return Long.parseLong(name.substring(name.lastIndexOf('-') + 1));

@@ -10,9 +10,10 @@ import org.sqlite.core.CoreStatement;
 import org.sqlite.core.DB;
 
 /**
- * Reads all rows of the history but for their values, and verifies each. A start is mostly this, before much of
- * it is compiled: columns are therefore taken from the driver's own interface to SQLite, where JDBC's would make
- * an object for each. For one use.
+ * Reads and verifies all history rows, without their values.
+ *
+ * <p>This scan dominates startup time and runs before the JIT compiler has warmed up. It therefore reads columns
+ * through the driver's low-level SQLite interface, because JDBC would allocate an object per column. Single use.
  */
 final class HeadScan {
     private static final String QUERY =
@@ -25,7 +26,7 @@ final class HeadScan {
         this.visitor = visitor;
     }
 
-    /** Visits the rows in the order of their revisions. */
+    /** Visits all rows in revision order. */
     static void visit(SQLiteConnection connection, Visitor visitor) {
         try (PreparedStatement query = connection.prepareStatement(QUERY)) {
             HeadScan scan = new HeadScan(visitor);
@@ -46,7 +47,7 @@ final class HeadScan {
         }
     }
 
-    @SuppressWarnings("NullAway") // the driver answers null where a damaged record holds a NULL; the checksum tells
+    @SuppressWarnings("NullAway") // the driver returns null for a NULL in a corrupt row; the checksum catches it
     private void row(DB database, long statement) throws SQLException {
         long packed = database.column_long(statement, 0);
         byte[] array = database.column_blob(statement, 1);
@@ -61,7 +62,7 @@ final class HeadScan {
         visitor.head(packed, key, createRevision, version, lease, stored);
     }
 
-    /** Receives rows in the order of their revisions, column by column. */
+    /** Receives the columns of each row, in revision order. */
     @FunctionalInterface
     interface Visitor {
         void head(long packed, Bytes key, long createRevision, long version, long lease, long checksum);

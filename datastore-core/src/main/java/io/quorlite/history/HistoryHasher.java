@@ -6,9 +6,9 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * Hashes the rows that every member with the same compacted revision must have, whether or not it has removed the
- * others yet: all above the compacted revision, and at or below it those that compaction keeps. Each row goes in by its
- * checksum, once that was verified against the row. For one use, on one thread.
+ * Hashes the history rows that all members with the same compacted revision must have, whether or not they have already
+ * deleted the superseded rows. These are all rows above the compacted revision, and the rows at or below it that
+ * compaction keeps. Each row is verified and then contributes its checksum. Single use, not thread-safe.
  */
 final class HistoryHasher {
     private final Newest newest;
@@ -16,7 +16,9 @@ final class HistoryHasher {
     private final CRC32C crc = new CRC32C();
     private final ByteBuffer number = ByteBuffer.allocate(Long.BYTES);
 
-    /** Knows whether a row is its key's newest up to the compacted revision. Asked in the order of the rows. */
+    /**
+     * Decides whether a row is its key's newest version at or below the compacted revision. Called in revision order.
+     */
     interface Newest {
         boolean isNewest(HistoryRow row);
     }
@@ -50,7 +52,7 @@ final class HistoryHasher {
     }
 
     private void add(HistoryRow row) {
-        row.withValue(); // verifies it
+        row.withValue(); // verifies the value
         number.clear().putLong(row.checksum());
         crc.update(number.array());
     }

@@ -12,16 +12,17 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a piece of the history for watchers that catch up. Main and sub revisions count without gaps
- * above the compacted revision, so that a missing row is noticed, unless it was the last of its main
- * revision. For one use, on one thread.
+ * Reads one batch of the history for watchers that are catching up. Main and sub revisions have no gaps above the
+ * compacted revision, so a missing row is detected unless it was the last of its main revision. Single use, not
+ * thread-safe.
  *
- * <p>The compacted revision itself may have no rows: a restore skips to a revision that no transaction wrote, and etcd's
- * compaction can remove a tombstone there. If one transaction wrote a key twice, a compaction to that revision keeps only
- * the newest version. A watch that starts there receives only that version, as from etcd, whether or not the sweep has run.
+ * <p>The compacted revision itself may have no rows: a restore skips to a revision that no transaction wrote, and
+ * etcd's compaction can remove a tombstone there. If one transaction wrote a key twice, a compaction to that revision
+ * keeps only the newest version. A watch that starts there receives only that version, as from etcd, whether or not the
+ * sweep has run.
  */
 final class HistoryReader {
-    /** Where few keys are wanted, so many rows looked at are enough for one turn. */
+    /** The number of scanned rows after which a batch ends, even if few of them matched. */
     private static final int ROWS_MAX = 20_000;
 
     private final KeyIndex index;
@@ -34,7 +35,9 @@ final class HistoryReader {
 
     private final List<KeyEvent> events = new ArrayList<>();
 
-    /** The row read last; its main revision is the one before the first where none was read. */
+    /**
+     * The packed revision of the last row read. Initially the end of the main revision before the first one to read.
+     */
     private long last;
 
     private int revisions;
@@ -59,7 +62,10 @@ final class HistoryReader {
         this.bytesMax = bytesMax;
     }
 
-    /** Reads main revisions {@code from} to {@code to}, both included and visible, or as many as the bounds allow. */
+    /**
+     * Reads the main revisions {@code from} to {@code to} inclusive, or as many as the limits allow. Both must be
+     * visible.
+     */
     HistoryBatch read(long from, long to) {
         long first = Math.max(from, 2); // an empty store is at revision 1, which has no rows
         if (first > to) {
@@ -67,7 +73,7 @@ final class HistoryReader {
         }
         last = Revision.lastOf(first - 1);
         rows.history(Revision.firstOf(first), Revision.lastOf(to), row -> accept(row, from));
-        // After the rows: had a compaction passed before, rows could be missing.
+        // Check after reading: a compaction during the read could have removed rows.
         boolean fromCompacted = requireNotCompacted(from) == from;
         long read = Math.max(Revision.mainOf(last), fromCompacted ? from : 0);
         if (!stopped && read != to) {
@@ -94,7 +100,10 @@ final class HistoryReader {
         return true;
     }
 
-    /** Not the next number: a main revision may be full, and the next one then follows at once. */
+    /**
+     * Returns whether {@code packed} directly follows the last row. The first row of a main revision is handled
+     * separately, because it is {@code last + 1} only if the previous main revision used all its sub revisions.
+     */
     private boolean isNext(long packed, boolean newRevision) {
         return newRevision ? packed == Revision.firstOf(Revision.mainOf(last) + 1) : packed == last + 1;
     }
@@ -108,7 +117,10 @@ final class HistoryReader {
         return requireNotCompacted(from) == from && packed <= Revision.firstOf(from + 1);
     }
 
-    /** Whether the sweep of the compacted revision takes {@code row}, or would have if it had come by. */
+    /**
+     * Returns whether {@code row} is in the compacted revision and is superseded there, whether or not the sweep has
+     * run yet.
+     */
     private boolean isSuperseded(HistoryRow row, long from) {
         return Revision.mainOf(row.packed()) == from
                 && published.get().compactRevision() == from
@@ -131,7 +143,10 @@ final class HistoryReader {
                 + (before == null ? 0 : before.value().length());
     }
 
-    /** The version before, by etcd's rule: what a read at the main revision before would find. */
+    /**
+     * Returns the key's previous version by etcd's rule: the result of a read at {@code main - 1}. Returns null if the
+     * key did not exist then or that revision is compacted.
+     */
     private @Nullable KeyValue previous(Bytes key, long main) {
         long packed = index.floor(key, KeyIndex.limitOf(main - 1));
         KeyValue before = packed > 0 ? rows.row(key, packed, true) : null;
@@ -144,7 +159,7 @@ final class HistoryReader {
         return before;
     }
 
-    /** Returns the compacted revision. */
+    /** Returns the compacted revision, or throws if {@code from} is below it. */
     private long requireNotCompacted(long from) {
         long compacted = published.get().compactRevision();
         if (from < compacted) {

@@ -11,8 +11,8 @@ import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The history row under a cursor: everything but the value is read and verified, the value only when asked for.
- * Valid until the cursor moves on.
+ * The history row at a cursor's position. All columns except the value are read and verified immediately; the value is
+ * read on demand. Valid only until the cursor advances.
  */
 final class HistoryRow {
     /** The columns that {@link #of} reads, in its order; the value comes last. */
@@ -23,7 +23,7 @@ final class HistoryRow {
     private final long packed;
     private final KeyValue head;
     private final long checksum;
-    private final @Nullable ResultSet cursor; // null where the head has the value
+    private final @Nullable ResultSet cursor; // null if head already includes the value
     private final Checksum verifier;
 
     private HistoryRow(long packed, KeyValue head, long checksum, @Nullable ResultSet cursor, Checksum verifier) {
@@ -50,7 +50,7 @@ final class HistoryRow {
         return new HistoryRow(packed, head, checksum, cursor, verifier);
     }
 
-    /** One that is in memory as a whole. */
+    /** Wraps a row that is already in memory, including its value. */
     static HistoryRow of(long packed, KeyValue kv, Checksum checksum) {
         return new HistoryRow(packed, kv, checksum.ofRow(packed, kv), null, checksum);
     }
@@ -59,7 +59,7 @@ final class HistoryRow {
         return packed;
     }
 
-    /** The version; its value is not to be asked for here. */
+    /** Returns the row's key and metadata. The value may be absent; use {@link #withValue} for it. */
     KeyValue head() {
         return head;
     }
@@ -68,7 +68,7 @@ final class HistoryRow {
         return checksum;
     }
 
-    /** The whole version, its value verified. */
+    /** Returns the row including its verified value. */
     KeyValue withValue() {
         if (cursor == null) {
             return head;
@@ -87,7 +87,7 @@ final class HistoryRow {
         return new KeyValue(head.key(), value, head.createRevision(), head.modRevision(), head.version(), head.lease());
     }
 
-    @SuppressWarnings("NullAway") // the driver answers null where a damaged record holds a NULL; the checksum tells
+    @SuppressWarnings("NullAway") // the driver returns null for a NULL in a corrupt row; the checksum catches it
     static Bytes bytes(ResultSet cursor, int column) throws SQLException {
         byte[] array = cursor.getBytes(column);
         return array == null ? Bytes.EMPTY : Bytes.wrap(array);

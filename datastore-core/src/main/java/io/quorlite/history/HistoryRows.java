@@ -5,19 +5,17 @@ import io.quorlite.mvcc.KeyValue;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Rows of the history, as one read finds them. Not thread-safe. */
+/** Access to history rows for one read operation. Not thread-safe. */
 interface HistoryRows {
-    /** The version of {@code key} at {@code packed}, or null where there is no such row. */
+    /** Returns the version of {@code key} at the packed revision {@code packed}, or null if there is no such row. */
     @Nullable KeyValue row(Bytes key, long packed, boolean withValue);
 
     /**
-     * Fetches {@code wanted} into {@code found}, in the same order; a row is left null if it does not exist, or if the rows before it were large.
-     * {@code found} has room for {@link RowReader#FETCH_MAX}.
+     * Fetches {@code wanted} into {@code found}, in the same order. An element is left null if the row does not exist
+     * or if the rows before it were large. {@code found} must have a length of at least {@link RowReader#FETCH_MAX}.
      */
     void rows(List<RowReader.Location> wanted, boolean withValues, @Nullable KeyValue[] found);
 
-    /**
-     * Visits the rows from packed revision {@code from} to {@code to}, both included, until the visitor returns false.
-     */
+    /** Visits the rows from packed revision {@code from} to {@code to} inclusive, until the visitor returns false. */
     void history(long from, long to, RowReader.HistoryVisitor visitor);
 }

@@ -5,13 +5,13 @@ import io.quorlite.mvcc.KeyValue;
 import io.quorlite.mvcc.Revision;
 import io.quorlite.mvcc.RowView;
 
-/** What {@link HotRows} found last, as a row. Not thread-safe. */
+/** A reusable view of the row that was last found in the row cache, {@link HotRows}. Not thread-safe. */
 final class HotRow implements RowView {
     final HotRows.Scratch scratch = new HotRows.Scratch();
     private Bytes key = Bytes.EMPTY;
     private long packed;
 
-    /** The row in {@link #scratch}, which is this key's at this revision. */
+    /** Sets the key and packed revision of the row in {@link #scratch}, and returns this view. */
     HotRow of(Bytes key, long packed) {
         this.key = key;
         this.packed = packed;

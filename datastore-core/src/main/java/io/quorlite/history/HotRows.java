@@ -10,38 +10,38 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows written or read last, in a ring of bytes in the heap: reads of them need no query, and no thread that may
- * wait for a disk. Bounded in bytes; made of large arrays that live as long as the store, so that the collector has
- * nothing to do with what passes through. Thread-safe.
+ * A cache of the most recently written or read rows, in a ring buffer on the heap. A cache hit needs no query and no
+ * thread that may block on disk I/O. The size is limited in bytes. The ring consists of large arrays (slabs) that live
+ * as long as the store, so cached rows create no work for the garbage collector. Thread-safe.
  *
- * <p>It begins small and grows where it has to: as long as rows are fetched that are not here. What a small cluster reads
- * is a few mebibytes, and the rest of the ring would hold what nobody asks for again.
+ * <p>The ring starts small and grows only while there are cache misses. A small cluster reads only a few MiB, and a
+ * larger ring would hold rows that are never read again.
  *
- * <p>A row never changes and its packed revision is its name, so nothing here is ever stale: a row is here or it is
- * not. What is here was written by this process, or read from the database and verified.
+ * <p>Rows are immutable and identified by their packed revision, so an entry is never stale. Every cached row was
+ * written by this process, or was read from the database and verified.
  *
  * <pre>
  *   position   counts bytes since the beginning and never wraps; slab = position / SLAB_BYTES % slabs
- *   record     packed (8)  the key's record before (8)  create revision (8)  version (8)  lease (8)
+ *   record     packed (8)  key's previous record (8)  create revision (8)  version (8)  lease (8)
  *              value length (4)  value
  * </pre>
  *
- * Records do not cross slabs. One thread appends at a time. Readers take no lock: they copy what they find, and then
- * look whether the slab had been given up meanwhile, which the appender says before it writes into it.
+ * Records do not cross slabs. One thread appends at a time. Readers take no lock: they copy a record and then
+ * check whether its slab was evicted in the meantime. The appender publishes an eviction before it reuses the slab.
  */
 final class HotRows {
     static final int SLAB_BYTES = 1 << 20;
 
-    /** Larger values would push out too much else. */
+    /** Larger values are not cached, because they would evict too many other rows. */
     static final int VALUE_BYTES_MAX = 64 << 10;
 
-    /** It has so many slabs before it looks at what is missed. */
+    /** The number of slabs that are allocated regardless of the miss rate. */
     private static final int SLABS_AT_FIRST = 4;
 
-    /** The ring grows by a slab where more than this part of the last one was fetched. */
+    /** The ring grows by a slab if the rows added after cache misses exceed the slab size divided by this number. */
     private static final int FETCHED_SHARE = 16;
 
-    /** How many of a key's versions are looked at. */
+    /** The maximum number of a key's cached versions that a lookup checks. */
     private static final int VERSIONS_MAX = 4;
 
     private static final int BEFORE = 8;
@@ -54,23 +54,27 @@ final class HotRows {
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
     private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
 
-    private final byte[] @Nullable [] slabs; // those in use follow each other
-    private int used; // of them; guarded by this, as the next
-    private long fetchedBytes; // into the newest slab
-    private long end = SLAB_BYTES; // guarded by this; position 0 stands for nowhere
+    private final byte[] @Nullable [] slabs; // the slabs in use are consecutive
+    private int used; // number of slabs in use; guarded by this
+    private long fetchedBytes; // bytes added to the newest slab after cache misses; guarded by this
+    private long end = SLAB_BYTES; // guarded by this; position 0 means "not cached"
     private volatile long validFrom = SLAB_BYTES;
 
-    /** @param bytesMax how much it takes, once it is full; 0 to keep nothing, else at least two slabs */
+    /**
+     * Creates an empty cache.
+     *
+     * @param bytesMax the maximum size, rounded up to at least two slabs; 0 disables the cache
+     */
     HotRows(long bytesMax) {
         slabs = new byte[bytesMax == 0 ? 0 : Math.max(2, (int) (bytesMax / SLAB_BYTES))][];
     }
 
-    /** About how many bytes of rows are held at most. */
+    /** Returns the approximate maximum size of the cached rows, in bytes. */
     long capacity() {
         return (long) slabs.length * SLAB_BYTES;
     }
 
-    /** Keeps a row that somebody looked for here in vain. */
+    /** Caches a row that was read from the database after a cache miss. */
     void keepFetched(KeyHistory history, long packed, KeyValue kv) {
         synchronized (this) {
             fetchedBytes += kv.value().length();
@@ -78,7 +82,7 @@ final class HotRows {
         }
     }
 
-    /** Keeps a row of {@code history}'s key, whose packed revision is {@code packed}. */
+    /** Caches the version of {@code history}'s key at the packed revision {@code packed}. */
     void keep(KeyHistory history, long packed, KeyValue kv) {
         byte[] value = kv.value().unsafeArray();
         if (value.length > VALUE_BYTES_MAX || slabs.length == 0) {
@@ -100,7 +104,10 @@ final class HotRows {
         }
     }
 
-    /** Where {@code bytes} fit; takes the oldest slab for them where the last one is full and no other is wanted. */
+    /**
+     * Returns the position for a record of {@code bytes} bytes. If the newest slab is full, it allocates another slab
+     * or evicts and reuses the oldest.
+     */
     private long room(int bytes) {
         if (offset(end) + bytes <= SLAB_BYTES && offset(end) != 0) {
             return end;
@@ -112,7 +119,7 @@ final class HotRows {
         } else {
             long oldest = position - (long) used * SLAB_BYTES;
             validFrom = oldest + SLAB_BYTES;
-            VarHandle.fullFence(); // who sees any of what is written from here on sees that the old is void
+            VarHandle.fullFence(); // a reader that sees any later write also sees the eviction
             byte[] again = slabs[number(oldest)];
             slabs[number(oldest)] = null;
             slabs[number(position)] = again;
@@ -122,16 +129,16 @@ final class HotRows {
     }
 
     /**
-     * Gives the row of {@code history}'s key at {@code packed} to {@code taker}, if it is here.
+     * Looks up the version of {@code history}'s key at {@code packed}, and returns whether it is cached.
      *
-     * @param scratch what the value is copied to, if it is wanted
+     * @param scratch receives the row's metadata and, if {@code value} is true, its value
      */
     boolean find(KeyHistory history, long packed, boolean value, Scratch scratch) {
         long position = history.hotAt();
         for (int i = 0; i < VERSIONS_MAX && position >= validFrom; i++) {
             byte[] slab = slabs[number(position)];
             if (slab == null) {
-                return false; // just given up
+                return false; // evicted concurrently
             }
             int at = offset(position);
             if ((long) LONG.get(slab, at) == packed) {
@@ -147,7 +154,7 @@ final class HotRows {
     }
 
     private boolean isStillValid(long position) {
-        VarHandle.acquireFence(); // what was read before is not read again after
+        VarHandle.acquireFence(); // keeps the earlier reads from being reordered after the check
         return position >= validFrom;
     }
 
@@ -167,7 +174,7 @@ final class HotRows {
         return (int) (position % SLAB_BYTES);
     }
 
-    /** A row found, and room for its value, which the next one overwrites. For one thread. */
+    /** A reusable buffer for the result of a lookup. The next lookup overwrites it. Not thread-safe. */
     static final class Scratch {
         long createRevision;
         long version;
@@ -175,7 +182,7 @@ final class HotRows {
         byte[] value = {};
         int length;
 
-        /** Copies a record, which may be torn while it is copied: nothing in it is trusted. */
+        /** Copies a record. The slab may be overwritten concurrently, so the length is checked before use. */
         private boolean take(byte[] slab, int at, boolean withValue) {
             createRevision = (long) LONG.get(slab, at + CREATE);
             version = (long) LONG.get(slab, at + VERSION);
@@ -191,7 +198,7 @@ final class HotRows {
             return true;
         }
 
-        /** The row as a value of its own. */
+        /** Returns a copy of the row that is independent of this buffer. */
         KeyValue toKeyValue(Bytes key, long packed) {
             return new KeyValue(
                     key,

@@ -8,14 +8,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes an index of versions that come in the order of their revisions, as a scan of the history finds them. Nobody
- * reads it before it is made, so that its chunks are filled in place. For one use by one thread.
+ * Builds a key index from versions that arrive in revision order, as in a scan of the history. The index has no readers
+ * until it is built, so chunks are filled in place. Single use, not thread-safe.
  */
 final class IndexBuilder {
-    /** In key order; none is empty but the first before there are keys. */
+    /** The chunks in key order. None is empty, except the first one before any key is added. */
     private final List<Filling> chunks = new ArrayList<>(List.of(new Filling()));
 
-    /** Adds a version; returns the numbers of the key's version before it, null where the key was absent. */
+    /** Adds a version and returns the metadata of the key's previous version, or null if the key did not exist. */
     @Nullable KeyState append(Bytes key, long packed, boolean tombstone, long createRevision, long version) {
         int number = chunkOf(key);
         Filling chunk = chunks.get(number);
@@ -29,7 +29,7 @@ final class IndexBuilder {
         KeyHistory history = chunk.histories[at];
         KeyState before = history.latest();
         if ((before == null) != tombstone) {
-            chunk.aliveSince = packed; // it came to life, or died
+            chunk.aliveSince = packed; // the key was created or deleted
         }
         history.append(packed, tombstone, createRevision, version);
         return before;
@@ -41,7 +41,7 @@ final class IndexBuilder {
             chunk.insert(at, key, history, packed);
             return;
         }
-        // As in the index: keys that come in order leave full chunks behind them.
+        // As in KeyIndex: when appending at the end, split so that sequential keys produce full chunks.
         int half = number == chunks.size() - 1 && at == chunk.size ? chunk.size : chunk.size / 2;
         Filling high = chunk.cut(half);
         chunks.add(number + 1, high);
@@ -52,7 +52,7 @@ final class IndexBuilder {
         }
     }
 
-    /** The number of the last chunk that begins at or before {@code key}, or of the first. */
+    /** Returns the index of the last chunk that starts at or before {@code key}, or 0 if there is none. */
     private int chunkOf(Bytes key) {
         int low = 0;
         int high = chunks.size() - 1;
@@ -67,19 +67,19 @@ final class IndexBuilder {
         return low;
     }
 
-    /** The index of all that was added; nothing is added after it. */
+    /** Returns the finished index. Nothing may be added afterwards. */
     KeyIndex build() {
         return new KeyIndex(chunks.stream().map(Filling::chunk).toList());
     }
 
-    /** A {@link KeyChunk} to be. */
+    /** A {@link KeyChunk} under construction. */
     private static final class Filling {
         private final Bytes[] keys = new Bytes[KeyChunk.KEYS_MAX];
         private final KeyHistory[] histories = new KeyHistory[KeyChunk.KEYS_MAX];
         private int size;
         private long aliveSince;
 
-        /** As {@link Arrays#binarySearch(Object[], Object)}. */
+        /** Searches for {@code key}, with the result convention of {@link Arrays#binarySearch(Object[], Object)}. */
         int search(Bytes key) {
             int low = 0;
             int high = size;
@@ -107,7 +107,7 @@ final class IndexBuilder {
             aliveSince = packed;
         }
 
-        /** Takes away the keys from position {@code from} on, as a chunk of their own. */
+        /** Moves the keys from position {@code from} onward into a new chunk, and returns that chunk. */
         Filling cut(int from) {
             Filling rest = new Filling();
             rest.size = size - from;

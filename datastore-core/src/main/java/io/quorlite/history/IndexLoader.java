@@ -12,8 +12,8 @@ import org.slf4j.LoggerFactory;
 import org.sqlite.SQLiteConnection;
 
 /**
- * Rebuilds the index from one pass over the history, values left out, and checks that the
- * rows fit together. For one use.
+ * Rebuilds the key index in one pass over the history, without reading values, and checks that each key's versions are
+ * consistent. Single use.
  */
 final class IndexLoader {
     private static final Logger log = LoggerFactory.getLogger(IndexLoader.class);
@@ -39,7 +39,7 @@ final class IndexLoader {
         return index.build();
     }
 
-    /** The lease that each key's newest version hangs on, for keys that hang on one; in key order. */
+    /** Returns the lease id of each key whose newest version is attached to a lease, in key order. */
     SortedMap<Bytes, Long> attachments() {
         return attachments;
     }
@@ -65,7 +65,10 @@ final class IndexLoader {
         }
     }
 
-    /** Leaves an explanation in the log, because the JVM gives none when it exits for lack of memory. */
+    /**
+     * Logs a warning if the index may not fit in the heap, because the JVM gives no explanation when it runs out of
+     * memory.
+     */
     private void warnIfLarge(long moreBytes) {
         if (bytesUntilWarning > 0 && moreBytes >= bytesUntilWarning) {
             log.warn(
@@ -78,7 +81,10 @@ final class IndexLoader {
         bytesUntilWarning -= moreBytes;
     }
 
-    /** Whether the version fits to the one before it. What a compaction at or above it took cannot be checked. */
+    /**
+     * Returns whether a version is consistent with the key's previous version. At or below the compacted revision the
+     * previous version may have been removed, so only plausibility is checked.
+     */
     private boolean follows(long main, long createRevision, long version, @Nullable KeyState before) {
         if (main <= meta.compactRevision()) {
             return createRevision <= main && version > 0;

@@ -5,11 +5,11 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A run of neighbouring keys with their histories, in key order, and how many of the keys are alive. Immutable but for
- * the histories; a change makes a new chunk.
+ * A run of adjacent keys with their histories, in key order, and the number of live keys among them. Immutable except
+ * for the histories; any other change creates a new chunk.
  *
- * <p>{@code aliveSince} is the packed revision at which a key here last came to life or died: at any limit from there
- * on {@code alive} keys are alive, which spares a count from looking at each.
+ * <p>{@code aliveSince} is the packed revision at which a key in this chunk was last created or deleted. At that
+ * revision or any later one exactly {@code alive} keys exist, so a count need not check each key.
  */
 record KeyChunk(Bytes[] keys, KeyHistory[] histories, int alive, long aliveSince) {
     static final int KEYS_MAX = 128;
@@ -28,7 +28,7 @@ record KeyChunk(Bytes[] keys, KeyHistory[] histories, int alive, long aliveSince
         return keys.length >= KEYS_MAX;
     }
 
-    /** As {@link Arrays#binarySearch(Object[], Object)}. */
+    /** Searches for {@code key}, with the result convention of {@link Arrays#binarySearch(Object[], Object)}. */
     int search(Bytes key) {
         return Arrays.binarySearch(keys, key);
     }
@@ -38,13 +38,16 @@ record KeyChunk(Bytes[] keys, KeyHistory[] histories, int alive, long aliveSince
         return at < 0 ? null : histories[at];
     }
 
-    /** The position of the first key at or after {@code key}. */
+    /** Returns the position of the first key at or after {@code key}. */
     int ceiling(Bytes key) {
         int at = search(key);
         return at < 0 ? -at - 1 : at;
     }
 
-    /** This chunk with a new key at {@code at}, whose history holds its first version, of {@code packed}. */
+    /**
+     * Returns a copy with a new key inserted at {@code at}. The key's history holds only its first version, at
+     * {@code packed}.
+     */
     KeyChunk with(int at, Bytes key, KeyHistory history, boolean lives, long packed) {
         int n = keys.length;
         Bytes[] moreKeys = Arrays.copyOf(keys, n + 1);
@@ -58,17 +61,17 @@ record KeyChunk(Bytes[] keys, KeyHistory[] histories, int alive, long aliveSince
                 : new KeyChunk(moreKeys, moreHistories, alive, aliveSince);
     }
 
-    /** This chunk after a key of it came to life, or died, at {@code packed}. */
+    /** Returns a copy with the live count updated for a key that was recreated or deleted at {@code packed}. */
     KeyChunk changed(boolean lives, long packed) {
         return new KeyChunk(keys, histories, alive + (lives ? 1 : -1), packed);
     }
 
-    /** The keys from position {@code from} to before {@code to} as a chunk of their own. */
+    /** Returns a chunk with the keys from position {@code from} (inclusive) to {@code to} (exclusive). */
     KeyChunk part(int from, int to) {
         return of(Arrays.copyOfRange(keys, from, to), Arrays.copyOfRange(histories, from, to), aliveSince);
     }
 
-    /** Both together; {@code next} follows this one. */
+    /** Returns the concatenation of this chunk and {@code next}, whose keys must come after this chunk's. */
     KeyChunk and(KeyChunk next) {
         Bytes[] bothKeys = Arrays.copyOf(keys, size() + next.size());
         KeyHistory[] bothHistories = Arrays.copyOf(histories, size() + next.size());
@@ -77,7 +80,10 @@ record KeyChunk(Bytes[] keys, KeyHistory[] histories, int alive, long aliveSince
         return new KeyChunk(bothKeys, bothHistories, alive + next.alive, Math.max(aliveSince, next.aliveSince));
     }
 
-    /** Drops what a compaction supersedes; returns this chunk, or one without the keys that are gone. */
+    /**
+     * Drops the versions that a compaction supersedes. Returns this chunk, or a copy without the keys that have no
+     * version left.
+     */
     KeyChunk compacted(long compacted, KeyHistory.LongSink dropped) {
         Bytes[] keptKeys = keys;
         KeyHistory[] keptHistories = histories;
@@ -98,7 +104,10 @@ record KeyChunk(Bytes[] keys, KeyHistory[] histories, int alive, long aliveSince
                 : new KeyChunk(Arrays.copyOf(keptKeys, kept), Arrays.copyOf(keptHistories, kept), alive, aliveSince);
     }
 
-    /** How many of the keys from position {@code from} to before {@code to} are alive at {@code limit}. */
+    /**
+     * Counts the keys in positions {@code from} (inclusive) to {@code to} (exclusive) that exist at the packed revision
+     * {@code limit}.
+     */
     int alive(int from, int to, long limit) {
         if (from == 0 && to == keys.length && aliveSince <= limit) {
             return alive;

@@ -8,20 +8,20 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The versions of one key: their packed revisions in ascending order, a tombstone's negated. One thread appends
- * and trims, any thread looks up.
+ * The versions of one key, as packed revisions in ascending order. A tombstone's revision is negated. One writer thread
+ * appends and trims; any thread may read.
  *
- * <p>The array holds its own length, so that a reader gets array and length from one volatile read and an append into
- * spare room needs no new object:
+ * <p>The array stores its own used length, so a reader gets both from one volatile read, and an append within the
+ * capacity allocates nothing:
  *
  * <pre>
- *   versions[0]       how many entries are in use; written, with release, after the entry it makes valid
+ *   versions[0]       the number of entries; written with release semantics after the new entry
  *   versions[1..n]    the entries, never changed once valid
- *   versions[n+1..]   spare room
+ *   versions[n+1..]   spare capacity
  * </pre>
  *
- * Growing and trimming make a new array. A reader that holds the old one sees what was true a moment ago, which is what
- * it would have seen had it been faster.
+ * Growing and trimming create a new array. A reader that still holds the old array sees a slightly earlier state, as if
+ * it had run a moment sooner.
  */
 final class KeyHistory {
     private static final VarHandle ELEMENT = MethodHandles.arrayElementVarHandle(long[].class);
@@ -29,16 +29,16 @@ final class KeyHistory {
     private volatile long[] versions = {0, 0};
 
     /**
-     * Where {@link HotRows} has the row of a version, most likely the newest; 0 for nowhere. Any
-     * thread writes it, wrong is harmless.
+     * The position in {@link HotRows} of a cached version, usually the newest; 0 if none. Any thread may write it, and
+     * a stale value is harmless.
      */
     private volatile long hotAt;
 
-    // Of the newest version; the writer's alone.
+    // Metadata of the newest version; used only by the writer thread.
     private long createRevision;
     private long version;
 
-    /** Adds the newest version. Writer only; {@code packed} is above all before. */
+    /** Appends the newest version. Writer thread only; {@code packed} must be greater than all earlier revisions. */
     void append(long packed, boolean tombstone, long createRevision, long version) {
         long[] array = versions;
         int n = (int) array[0];
@@ -56,7 +56,10 @@ final class KeyHistory {
         this.version = version;
     }
 
-    /** The newest entry at or below {@code limit}, negative for a tombstone, 0 for none. Any thread. */
+    /**
+     * Returns the newest packed revision at or below {@code limit}: negated for a tombstone, 0 if there is none. Any
+     * thread may call it.
+     */
     long floor(long limit) {
         long[] array = versions;
         int n = (int) (long) ELEMENT.getAcquire(array, 0);
@@ -64,7 +67,7 @@ final class KeyHistory {
         return found == 0 ? 0 : array[found];
     }
 
-    /** The newest version's numbers, or null where it is a tombstone. Writer only. */
+    /** Returns the metadata of the newest version, or null if that version is a tombstone. Writer thread only. */
     @Nullable KeyState latest() {
         long[] array = versions;
         long newest = array[(int) array[0]];
@@ -76,18 +79,21 @@ final class KeyHistory {
         return (int) versions[0];
     }
 
-    /** The newest entry. Writer only; there is one. */
+    /**
+     * Returns the newest packed revision, negated for a tombstone. Writer thread only; the history must not be empty.
+     */
     long newest() {
         long[] array = versions;
         return array[(int) array[0]];
     }
 
     /**
-     * Drops what a compaction at main revision {@code compacted} supersedes, and gives it to {@code dropped}. What
-     * stays of the versions at or below it is the newest, and of a tombstone only one at the very revision: watchers
-     * may still start there (etcd's rule, {@code mvcc/key_index.go}). Writer only.
+     * Drops the versions that a compaction at main revision {@code compacted} supersedes, and passes them to
+     * {@code dropped}. Of the versions at or below that revision only the newest is kept. A tombstone is kept only if
+     * it is at exactly that revision, because a watch may still start there (etcd's rule, {@code mvcc/key_index.go}).
+     * Writer thread only.
      *
-     * @return whether anything is left
+     * @return whether any version remains
      */
     boolean compact(long compacted, LongSink dropped) {
         long[] array = versions;
@@ -114,12 +120,12 @@ final class KeyHistory {
         return true;
     }
 
-    /** The index of the newest entry at or below {@code limit}, 0 for none. */
+    /** Returns the index of the newest entry at or below {@code limit}, or 0 if there is none. */
     private static int floorIndex(long[] array, int n, long limit) {
         if (n == 0 || Math.abs(array[n]) <= limit) {
-            return n; // the usual read is of the newest version
+            return n; // fast path: most reads want the newest version
         }
-        int low = 1; // all entries before low are at or below limit, those from high on above it
+        int low = 1; // invariant: entries before low are at or below limit; entries from high on are above it
         int high = n;
         while (low < high) {
             int middle = (low + high) >>> 1;

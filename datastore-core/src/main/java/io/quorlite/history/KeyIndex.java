@@ -11,23 +11,23 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where each version of each key is: a sorted map in the heap from key to packed revisions, in the manner of etcd's
- * treeIndex. One thread writes, any number read at the same time.
+ * An in-heap sorted map from each key to the packed revisions of its versions, like etcd's treeIndex. It supports one
+ * writer thread and any number of concurrent readers.
  *
- * <p>The map is a directory of {@link KeyChunk}s in key order. A new key, or one that comes to life or dies, replaces
- * its chunk in the directory; a chunk too full, or empty, makes a new directory. Which chunk a living key is in never
- * changes within one directory, so that a reader who holds one meets each key once.
+ * <p>The map is a directory of {@link KeyChunk}s in key order. Adding, recreating or deleting a key replaces its chunk
+ * in the directory. Splitting a full chunk or removing an empty one creates a new directory. Within one directory a
+ * live key never moves to another chunk, so a reader that holds a directory sees each key once.
  *
- * <p>The index may be ahead of what readers may see, and a compaction may take away what a slow reader still looks for.
- * Readers therefore ask with a limit, the last packed revision visible to them, and check afterwards that no compaction
- * passed it. All that is at or below the limit was in the index before the limit became visible.
+ * <p>The index may contain revisions that are not visible yet, and a compaction may remove versions that a slow reader
+ * still needs. Readers therefore pass a limit, which is the last packed revision visible to them, and check afterwards
+ * that no compaction has passed it. Every version at or below the limit was indexed before the limit became visible.
  */
 final class KeyIndex {
     private volatile AtomicReferenceArray<KeyChunk> directory;
 
     /**
-     * The key that the writer found last, and its history: an update compares a key, looks at it and writes it, and
-     * each search costs several cache misses. The writer's alone.
+     * The key that the writer thread last looked up, cached with its history. An update compares, reads and writes the
+     * same key, and each search costs several CPU cache misses. Writer thread only.
      */
     private @Nullable Bytes foundKey;
 
@@ -36,7 +36,7 @@ final class KeyIndex {
     /** The estimated size, see {@link IndexSize}. Only the writer changes it. */
     private final AtomicLong heapBytes = new AtomicLong();
 
-    /** One of {@code chunks}, in key order: one that is empty, or any number that are not. */
+    /** Creates an index from chunks in key order: either a single empty chunk or any number of non-empty ones. */
     KeyIndex(List<KeyChunk> chunks) {
         directory = directory(chunks);
         for (KeyChunk chunk : chunks) {
@@ -64,7 +64,7 @@ final class KeyIndex {
         return IndexSize.of(chunk.size(), lengths, 0);
     }
 
-    /** Lets go of all, for another index that takes its place while somebody still knows this one. */
+    /** Releases all entries. Called when another index replaces this one while references to this one remain. */
     void clear() {
         foundKey = null;
         foundHistory = null;
@@ -72,17 +72,20 @@ final class KeyIndex {
         heapBytes.set(0);
     }
 
-    /** The largest packed revision that belongs to {@code main} or one before it. */
+    /** Returns the largest possible packed revision of main revision {@code main}. */
     static long limitOf(long main) {
         return main >= Revision.MAIN_MAX ? Long.MAX_VALUE : Revision.lastOf(main);
     }
 
-    /** Adds a version; returns its key's history. Writer only; {@code packed} is above all before. */
+    /**
+     * Appends a version and returns the key's history. Writer thread only; {@code packed} must be greater than all
+     * earlier revisions.
+     */
     KeyHistory append(Bytes key, long packed, boolean tombstone, long createRevision, long version) {
         grow(IndexSize.of(0, 0, 1));
         KeyHistory found = found(key);
         if (found != null && !tombstone && found.newest() > 0) {
-            // It lives and goes on living, so that its chunk stays as it is.
+            // The key exists and is not being deleted, so its chunk does not change.
             found.append(packed, false, createRevision, version);
             return found;
         }
@@ -142,7 +145,7 @@ final class KeyIndex {
             chunks.set(number, chunk.with(at, key, history, lives, packed));
             return;
         }
-        // Keys that come in order leave full chunks behind them.
+        // When appending at the end, split so that sequential keys produce full chunks.
         int half = number == chunks.length() - 1 && at == chunk.size() ? chunk.size() : chunk.size() / 2;
         KeyChunk low = chunk.part(0, half);
         KeyChunk high = chunk.part(half, chunk.size());
@@ -163,7 +166,7 @@ final class KeyIndex {
         directory = directory(more);
     }
 
-    /** The newest version's numbers, or null where the key is absent. Writer only. */
+    /** Returns the metadata of the key's newest version, or null if the key does not exist. Writer thread only. */
     @Nullable KeyState latest(Bytes key) {
         KeyHistory history = found(key);
         if (history == null) {
@@ -178,24 +181,27 @@ final class KeyIndex {
         return key.equals(foundKey) ? foundHistory : null;
     }
 
-    /** The versions of {@code key}, or null where there are none. */
+    /** Returns the versions of {@code key}, or null if there are none. */
     @Nullable KeyHistory history(Bytes key) {
         AtomicReferenceArray<KeyChunk> chunks = directory;
         return chunks.get(chunkOf(chunks, key)).history(key);
     }
 
-    /** The key's newest version at or below {@code limit}: its packed revision, negated for a tombstone, 0 for none. */
+    /**
+     * Returns the packed revision of the key's newest version at or below {@code limit}: negated for a tombstone, 0 if
+     * there is none.
+     */
     long floor(Bytes key, long limit) {
         KeyHistory history = history(key);
         return history == null ? 0 : history.floor(limit);
     }
 
-    /** How many chunks there are: what a count of everything looks at. */
+    /** Returns the number of chunks, which determines the cost of counting all keys. */
     int chunkCount() {
         return directory.length();
     }
 
-    /** Counts the keys alive at {@code limit}. */
+    /** Counts the keys in {@code range} that exist at the packed revision {@code limit}. */
     long count(KeyRange range, long limit) {
         if (range.single()) {
             return floor(range.from(), limit) > 0 ? 1 : 0;
@@ -218,8 +224,8 @@ final class KeyIndex {
     }
 
     /**
-     * Whether {@code range} has more than {@code keys} entries, deleted keys that are not yet compacted among them.
-     * Looks at no more chunks than it takes to know.
+     * Returns whether {@code range} has more than {@code keys} entries, including deleted keys that are not yet
+     * compacted. Stops as soon as the result is known.
      */
     boolean holdsMoreThan(KeyRange range, int keys) {
         if (range.single() || range.isEmpty()) {
@@ -239,7 +245,9 @@ final class KeyIndex {
         return entries > keys;
     }
 
-    /** Visits the keys alive at {@code limit} in key order until the visitor returns false. */
+    /**
+     * Visits the keys that exist at the packed revision {@code limit}, in key order, until the visitor returns false.
+     */
     void scan(KeyRange range, long limit, Visitor visitor) {
         if (range.isEmpty()) {
             return;
@@ -264,14 +272,14 @@ final class KeyIndex {
     }
 
     /**
-     * Drops superseded versions of the keys after {@code after}, chunk by chunk until {@code keysMax} were looked at,
-     * and gives their packed revisions to {@code dropped}. Writer only.
+     * Drops the superseded versions of the keys after {@code after}, and passes their packed revisions to
+     * {@code dropped}. Processes whole chunks until it has visited {@code keysMax} keys. Writer thread only.
      *
-     * @param after where an earlier call stopped, null to begin
-     * @return where this call stopped, null at the end
+     * @param after the key at which the previous call stopped, or null to start
+     * @return the key at which this call stopped, or null if it reached the end
      */
     @Nullable Bytes compact(@Nullable Bytes after, int keysMax, long compacted, KeyHistory.LongSink dropped) {
-        foundKey = null; // it may be among those that go
+        foundKey = null; // the cached key may be removed
         foundHistory = null;
         AtomicReferenceArray<KeyChunk> chunks = directory;
         int number = after == null ? 0 : chunkBehind(chunks, after);
@@ -295,15 +303,15 @@ final class KeyIndex {
             stopped = chunk.size() == 0 ? stopped : chunk.keys()[chunk.size() - 1];
         }
         if (shrunk) {
-            // Not chunk by chunk: who looks for a key must find none in the directory that is empty.
+            // Replace the whole directory instead of single chunks, so that a search never meets an empty chunk.
             directory = replaced(chunks, first, kept);
         }
         return number == chunks.length() ? null : stopped;
     }
 
     /**
-     * A directory with {@code kept} in place of as many chunks from {@code first} on; none empty, and
-     * no two that fit in half of one.
+     * Returns a directory in which {@code kept} replaces the same number of chunks, starting at {@code first}. Empty
+     * chunks are dropped, and neighbours that together fit in half a chunk are merged.
      */
     private static AtomicReferenceArray<KeyChunk> replaced(
             AtomicReferenceArray<KeyChunk> chunks, int first, List<KeyChunk> kept) {
@@ -325,7 +333,7 @@ final class KeyIndex {
         return new AtomicReferenceArray<>(chunks.toArray(new KeyChunk[0]));
     }
 
-    /** The number of the last chunk that begins at or before {@code key}, or of the first. */
+    /** Returns the index of the last chunk that starts at or before {@code key}, or 0 if there is none. */
     private static int chunkOf(AtomicReferenceArray<KeyChunk> chunks, Bytes key) {
         int low = 0;
         int high = chunks.length() - 1;
@@ -341,7 +349,10 @@ final class KeyIndex {
         return low;
     }
 
-    /** The number of the first chunk that has a key above {@code key}; how many there are where none has. */
+    /**
+     * Returns the index of the first chunk that has a key greater than {@code key}, or the number of chunks if there is
+     * none.
+     */
     private static int chunkBehind(AtomicReferenceArray<KeyChunk> chunks, Bytes key) {
         int number = chunkOf(chunks, key);
         KeyChunk chunk = chunks.get(number);
@@ -349,10 +360,10 @@ final class KeyIndex {
         return reachesBeyond ? number : number + 1;
     }
 
-    /** Receives keys that are alive. */
+    /** Receives the keys that exist at the scanned revision. */
     @FunctionalInterface
     interface Visitor {
-        /** Takes a key; returns whether to go on. */
+        /** Visits a key and returns whether to continue. */
         boolean visit(Bytes key, long packed, KeyHistory history);
     }
 }

@@ -9,13 +9,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The reading half of a {@link KeySpace}: keys from the index, rows from the ring of hot ones or else from
- * a connection. Not thread-safe.
+ * Implements the read operations of a {@link KeySpace}. Keys come from the index; rows come from the row cache or, on a
+ * miss, from a database connection. Not thread-safe.
  */
 final class KeyReads {
-    /**
-     * Counts of more chunks than this, some hundred thousand keys, take longer than a thread that must not wait has.
-     */
+    /** The maximum number of chunks (several hundred thousand keys) for a count on a thread that must not block. */
     private static final int CHUNKS_AT_ONCE_MAX = 4_096;
 
     private final KeyIndex index;
@@ -24,7 +22,11 @@ final class KeyReads {
     private final Guard guard;
     private final HotRow found = new HotRow();
 
-    /** @param rows null where only what is in memory may be read: anything else throws {@link NotInMemoryException} */
+    /**
+     * Creates a reader.
+     *
+     * @param rows null to read only from memory; a read that needs more then throws {@link NotInMemoryException}
+     */
     KeyReads(KeyIndex index, HotRows hot, @Nullable HistoryRows rows, Guard guard) {
         this.index = index;
         this.hot = hot;
@@ -76,7 +78,7 @@ final class KeyReads {
         return kv;
     }
 
-    /** Takes the versions of {@code keys} at {@code revision} into the ring, many with one query. */
+    /** Loads the versions of {@code keys} at {@code revision} into the row cache, with batched queries. */
     void prefetch(List<Bytes> keys, long revision) {
         if (rows == null) {
             throw NotInMemoryException.INSTANCE;
@@ -129,15 +131,16 @@ final class KeyReads {
 
     private KeyValue require(@Nullable KeyValue row, long packed, long revision) {
         if (row == null) {
-            guard.check(revision); // a compaction explains it; if none passed, nothing does
+            guard.check(revision); // a missing row is expected only after a compaction
             throw HistoryRow.missing(packed);
         }
         return row;
     }
 
     /**
-     * Walks the index and gives what is hot to the visitor at once; rows to be fetched wait until there is a handful,
-     * and all behind them waits, too, so that the visitor gets them in the index's order.
+     * Walks the index and passes cached rows to the visitor immediately. Uncached rows are collected and fetched in
+     * batches. Once a batch has begun, later rows join it even if they are cached, so that the visitor receives all
+     * rows in key order.
      */
     private final class Scan {
         private final long revision;
@@ -146,7 +149,7 @@ final class KeyReads {
         private final List<RowReader.Location> wanted = new ArrayList<>(0);
         private final List<KeyHistory> histories = new ArrayList<>(0);
         private @Nullable KeyValue @Nullable [] fetched;
-        /** So much of the ring one scan may fill: others have a use for it, too. */
+        /** The bytes that this scan may still add to the row cache, so that one scan does not evict everything else. */
         private long roomBytes = hot.capacity() / 4;
 
         private boolean enough;
@@ -204,14 +207,14 @@ final class KeyReads {
         }
     }
 
-    /** Tells after a read whether what was read can be trusted. */
+    /** Checks after a read that its result is still valid. */
     @FunctionalInterface
     interface Guard {
-        /** Throws if a compaction passed {@code revision}. */
+        /** Throws if {@code revision} has been compacted. */
         void check(long revision);
     }
 
-    /** A read needs more than memory has. */
+    /** Thrown if a read that is restricted to memory needs the database or would take too long. */
     static final class NotInMemoryException extends RuntimeException {
         static final NotInMemoryException INSTANCE = new NotInMemoryException();
         private static final long serialVersionUID = 1;

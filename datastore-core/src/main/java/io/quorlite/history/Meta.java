@@ -1,16 +1,16 @@
 package io.quorlite.history;
 
 /**
- * The one row that says how far the database is. It is written once in each transaction,
- * together with what it tells of.
+ * The single row that records the database's position in the log and the totals of its records. It is written once per
+ * SQLite transaction, atomically with the changes that it describes.
  *
- * @param appliedIndex the last log entry the database contains, 0 for none
+ * @param appliedIndex the last log entry that the database contains, 0 for none
  * @param stateHash the state machine's running hash at that entry
  * @param revision the newest complete main revision
- * @param compactRevision the revision compacted to, -1 if never
- * @param sweptRevision the compacted revision up to which superseded rows are physically gone
- * @param records how many rows history, leases and system records have together
- * @param recordSum the sum of their checksums, modulo 2^64: with it rows that vanished as a whole are noticed, too
+ * @param compactRevision the compacted revision, -1 if there was no compaction
+ * @param sweptRevision the compacted revision up to which superseded rows have been physically deleted
+ * @param records the total number of history rows, leases and system records
+ * @param recordSum the sum of their checksums modulo 2^64, which detects rows that are missing entirely
  */
 record Meta(
         long clusterId,
@@ -22,10 +22,10 @@ record Meta(
         long sweptRevision,
         long records,
         long recordSum) {
-    /** A store into which nothing was written yet; its revision is 1, as in etcd. */
+    /** The metadata of an empty store. Its revision is 1, as in etcd. */
     static final Meta EMPTY = new Meta(0, 0, 0, 0, 1, -1, -1, 0, 0);
 
-    /** The same in another cluster. */
+    /** Returns a copy with another cluster id. */
     Meta ofCluster(long newId) {
         return new Meta(
                 newId,
@@ -39,7 +39,7 @@ record Meta(
                 recordSum);
     }
 
-    /** The same with other records beside the history's. */
+    /** Returns a copy with another record count and checksum sum. */
     Meta withRecords(long newRecords, long newSum) {
         return new Meta(
                 clusterId,

@@ -8,8 +8,8 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 
 /**
- * Each key's newest row, in a file that nobody has open. An index of all keys would say it at once, and take the memory
- * that the store in use has for its own; here SQLite sorts on the disk. Stateless.
+ * Queries each key's newest row in a database file that no store has open. SQLite sorts on disk, because building a key
+ * index would compete for memory with the running store. Stateless.
  */
 final class NewestRows {
     private static final String KEYS = "SELECT count(*) FROM (SELECT max(revision), create_revision AS created"
@@ -19,7 +19,7 @@ final class NewestRows {
 
     private NewestRows() {}
 
-    /** How many keys are alive. */
+    /** Returns the number of keys that exist at the newest revision. */
     static long keys(Connection connection) throws SQLException {
         return SqliteDatabase.number(connection, KEYS);
     }
@@ -27,7 +27,7 @@ final class NewestRows {
     static HistoryHash hash(Connection connection) throws SQLException {
         Meta meta = MetaTable.read(connection);
         long compacted = meta.compactRevision();
-        if (meta.sweptRevision() >= compacted) { // others up to there are gone
+        if (meta.sweptRevision() >= compacted) { // no superseded rows remain
             return hash(connection, meta, row -> true);
         }
         try (PreparedStatement query = connection.prepareStatement(UP_TO)) {
@@ -44,7 +44,7 @@ final class NewestRows {
         return new HistoryHash(hash, meta.revision(), compacted, meta.revision());
     }
 
-    /** Goes along with the rows that it is asked about. */
+    /** Advances through the sorted newest revisions in step with the rows that it is asked about. */
     private static final class InOrder implements HistoryHasher.Newest {
         private final ResultSet newest;
         private long next;

@@ -8,28 +8,33 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Gives back the room that compactions leave, in small slices between batches. Belongs to the apply thread.
+ * Defragments the database after compactions, in small slices between applied batches. Used only by the apply thread.
  *
- * <p>SQLite joins a page with its neighbours only when two thirds of it are empty, and as new rows are appended at the
- * table's end nothing ever fills the gaps. So neighbouring rows are taken out and put in again, which packs them, and
- * then all free pages are given back, those among them that {@link Compaction} keeps for the rows to come. Each slice
- * leaves the same rows behind, so it may end after any of them; the next round goes on there.
+ * <p>SQLite merges a page with its neighbours only when it is two thirds empty, and new rows are appended at the end of
+ * the table, so nothing fills the gaps. This class deletes and reinserts runs of adjacent rows, which packs them
+ * densely. It then returns all free pages to the file system, including those that {@link Compaction} keeps for future
+ * rows. A slice never changes the table's content, so the work can stop after any slice and resume there later.
  */
 final class Packing {
-    /** A slice keeps the apply thread waiting for a millisecond or two. */
+    /**
+     * The maximum number of rows per slice, so that a slice occupies the apply thread for only a millisecond or two.
+     */
     static final int ROWS_MAX = 400;
 
     private static final int BYTES_MAX = 64 << 10;
 
-    /** Larger ones have pages of their own, and stay where they are. */
+    /** Rows with larger values have their own overflow pages and are not moved. */
     private static final int VALUE_BYTES_MAX = 4 << 10;
 
-    /** Where rows are close already their neighbours mostly are, too: so many times as many as were tried are passed over. */
+    /**
+     * The maximum number of runs to skip after a run that was already dense, because its neighbours are usually dense
+     * too.
+     */
     private static final int PASSED_OVER_MAX = 8;
 
     private static final int FREED_PAGES_MAX = 16;
 
-    /** What a slice writes, about. */
+    /** The approximate number of bytes that a slice writes. */
     static final long BYTES_WRITTEN = 2L * BYTES_MAX;
 
     private record Row(
@@ -62,10 +67,10 @@ final class Packing {
     }
 
     /**
-     * Does a slice, in a transaction of its own.
+     * Runs one slice, in its own transaction.
      *
-     * @param rows whether rows are to be packed, which takes some room in the log; else only free pages are given back
-     * @return whether nothing is left; the call after that begins anew
+     * @param rows whether to repack rows, which needs space in the WAL; if false, only free pages are released
+     * @return whether defragmentation is complete; the next call then starts from the beginning
      */
     boolean slice(boolean rows) {
         try {
@@ -108,7 +113,7 @@ final class Packing {
             writer.commit();
             passedOver = 0;
         } else {
-            writer.rollback(); // they were as close before, or closer
+            writer.rollback(); // reinserting saved no page
             passedOver = Math.min(PASSED_OVER_MAX, Math.max(1, passedOver * 2));
             passOver(passedOver * run.size());
         }
@@ -126,7 +131,10 @@ final class Packing {
         }
     }
 
-    /** Neighbours; empty where there are none but large ones, or no more at all. */
+    /**
+     * Returns the next run of adjacent movable rows. It is empty if only large rows were found or the end of the table
+     * is reached.
+     */
     private List<Row> nextRun() throws SQLException {
         List<Row> run = new ArrayList<>();
         int bytes = 0;

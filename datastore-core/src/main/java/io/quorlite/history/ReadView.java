@@ -11,20 +11,25 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The key space as a reader has it: what was published when the reader began, and nothing later. For one thread.
+ * A read-only view of the key space as it was published when the read began. Not thread-safe.
  *
- * <p>The order is what makes it consistent: the position is fixed first; then the index is asked, with that position as
- * its limit; then rows are read by queries that begin after the position was published and so find them all. Meanwhile
- * a compaction may take index entries and rows away, but only such as no revision from the compacted one on needs, and
- * it publishes its revision before it takes the first. So whoever finds afterwards that the compacted revision is not
- * above the one read at, has read right.
+ * <p>Consistency depends on this order: the reader fixes its position, then queries the index with that position as the
+ * limit, and then reads rows with queries that start after the position was published and therefore find them all.
+ *
+ * <p>A concurrent compaction removes only index entries and rows that are not needed at or after the compacted
+ * revision, and it publishes that revision before it removes any. A read is therefore valid if, after it finishes, the
+ * compacted revision is not above the revision that it read.
  */
 final class ReadView implements KeySpace {
     private final StorePosition position;
     private final Supplier<StorePosition> published;
     private final KeyReads reads;
 
-    /** @param rows null where only what is in memory may be read */
+    /**
+     * Creates a view at {@code position}.
+     *
+     * @param rows null to read only from memory
+     */
     ReadView(
             StorePosition position,
             Supplier<StorePosition> published,
@@ -61,7 +66,7 @@ final class ReadView implements KeySpace {
         return reads.get(key, visible(revision));
     }
 
-    /** {@link KeySpace#LATEST} is the newest of this view. */
+    /** Caps {@code revision} at this view's revision, which also resolves {@link KeySpace#LATEST}. */
     private long visible(long revision) {
         return Math.min(revision, position.revision());
     }
@@ -102,9 +107,7 @@ final class ReadView implements KeySpace {
         return new UnsupportedOperationException("a view is for reading");
     }
 
-    /**
-     * The store was compacted above the revision that was the newest when the view began: read again, at a newer one.
-     */
+    /** Thrown if a compaction passed the view's revision during the read. The caller must retry with a new view. */
     static final class OvertakenException extends RuntimeException {
         private static final long serialVersionUID = 1;
 

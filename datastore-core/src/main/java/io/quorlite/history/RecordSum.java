@@ -2,7 +2,7 @@ package io.quorlite.history;
 
 import io.quorlite.sqlite.CorruptDatabaseException;
 
-/** Adds up the records found, to be compared with what the meta row says there are. Not thread-safe. */
+/** Accumulates the count and checksum sum of scanned records, for comparison with the meta row. Not thread-safe. */
 final class RecordSum {
     private long records;
     private long sum;
@@ -24,7 +24,11 @@ final class RecordSum {
         return sum;
     }
 
-    /** @throws CorruptDatabaseException if rows are missing, or are there that should not be */
+    /**
+     * Compares the totals with the meta row.
+     *
+     * @throws CorruptDatabaseException if records are missing or unexpected
+     */
     void verify(Meta meta) {
         if (records != meta.records() || sum != meta.recordSum()) {
             throw new CorruptDatabaseException("the database has " + records + " records, its meta row says "

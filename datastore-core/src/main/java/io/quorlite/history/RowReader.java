@@ -20,7 +20,10 @@ final class RowReader implements HistoryRows {
     /** After this many bytes of values, a query leaves its remaining rows to be fetched one by one. */
     private static final long FETCH_BYTES_MAX = 1 << 20;
 
-    /** How many rows one query fetches by their revisions. A query costs as much as some rows; values may be large. */
+    /**
+     * The maximum number of rows that one query fetches. Batching saves the per-query overhead, and the limit bounds
+     * memory if values are large.
+     */
     static final int FETCH_MAX = 32;
 
     private static final String BY_REVISION =
@@ -44,7 +47,10 @@ final class RowReader implements HistoryRows {
                 "SELECT " + HistoryRow.COLUMNS + " FROM history WHERE revision BETWEEN ? AND ? ORDER BY revision");
     }
 
-    /** That the row is this key's is part of what its checksum proves. */
+    /**
+     * Reads one row. The key column is not read: the checksum covers it, and so proves that the row belongs to
+     * {@code key}.
+     */
     @Override
     public @Nullable KeyValue row(Bytes key, long packed, boolean withValue) {
         beforeQuery.run();
@@ -64,7 +70,7 @@ final class RowReader implements HistoryRows {
         beforeQuery.run();
         try {
             for (int i = 0; i < FETCH_MAX; i++) {
-                // What is asked for twice comes once.
+                // Pad the parameters with the last revision; IN returns a repeated row only once.
                 byRevisions.setLong(
                         i + 1, wanted.get(Math.min(i, wanted.size() - 1)).packed());
             }
@@ -89,7 +95,7 @@ final class RowReader implements HistoryRows {
                 return i;
             }
         }
-        throw HistoryRow.failed(packed); // the tree gave a row that has another number than the one looked up
+        throw HistoryRow.failed(packed); // the b-tree returned a row that was not requested
     }
 
     private KeyValue row(ResultSet row, Bytes key, long packed, boolean withValue) throws SQLException {
@@ -120,13 +126,13 @@ final class RowReader implements HistoryRows {
         }
     }
 
-    /** Where a version is, as the index knows it. */
+    /** The key and packed revision of a version, as found in the index. */
     record Location(Bytes key, long packed) {}
 
-    /** Receives rows in order of their revisions. */
+    /** Receives rows in revision order. */
     @FunctionalInterface
     interface HistoryVisitor {
-        /** Takes a row; returns whether to go on. */
+        /** Visits a row and returns whether to continue. */
         boolean row(HistoryRow row);
     }
 }

@@ -9,10 +9,10 @@ import java.sql.SQLException;
 import java.sql.Statement;
 
 /**
- * The tables and their version. Stateless.
+ * The store's tables and schema version. Stateless.
  *
- * <p>The value is the history's last column: it may go on in overflow pages, which a read of the columns before it need
- * not follow. Revisions grow, so rows are always appended at the table's right edge.
+ * <p>The value is the last column of the history table, so reading the other columns never follows its overflow pages.
+ * Revisions only increase, so rows are always appended at the right edge of the b-tree.
  */
 final class Schema implements Tables<RowReader> {
     static final Schema TABLES = new Schema();
@@ -20,12 +20,13 @@ final class Schema implements Tables<RowReader> {
     /** "QLDB" */
     static final int APPLICATION_ID = 0x514c4442;
 
-    /** 2: with system records. */
+    /** The current schema version. Version 2 added the table of system records. */
     static final int VERSION = 2;
 
     /**
-     * The same, and a backup is to take the place of all keys when the database is opened next: a program that does not
-     * know of that would go on with other data than the other members.
+     * The schema version that marks a version 2 database whose data must be replaced by a staged backup when it is next
+     * opened. A binary that cannot do this rejects the database, instead of continuing with other data than the other
+     * members.
      */
     static final int LOADING = 3;
 
@@ -95,7 +96,7 @@ final class Schema implements Tables<RowReader> {
         return new RowReader(connection, beforeQuery);
     }
 
-    /** Returns the version of a database that can be read. */
+    /** Checks that this binary can read the database, and returns its schema version. */
     static long check(Connection connection) throws SQLException {
         long application = SqliteDatabase.number(connection, "PRAGMA application_id");
         if (application != APPLICATION_ID) {
@@ -109,7 +110,7 @@ final class Schema implements Tables<RowReader> {
         return version;
     }
 
-    /** Whether a database of {@code version} has the table of system records. */
+    /** Returns whether schema {@code version} has the table of system records. */
     static boolean hasSystemRecords(long version) {
         return version >= 2;
     }

@@ -13,8 +13,8 @@ import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The key space as its writer, the apply thread, has it: on the writing connection, its own uncommitted changes
- * included. Changes need a transaction begun with {@link SqliteStore#begin()}.
+ * The apply thread's view of the key space. It uses the write connection and includes that thread's uncommitted
+ * changes. Changes require a batch opened with {@link SqliteStore#begin()}.
  */
 final class SqliteKeySpace implements KeySpace {
     private final Writer writer;
@@ -31,7 +31,7 @@ final class SqliteKeySpace implements KeySpace {
         this.index = index;
         this.hot = hot;
         this.unsaved = unsaved;
-        // No compaction can pass the writer: they are its own.
+        // No compaction check is needed: compactions run on this same thread.
         this.reads = new KeyReads(index, hot, new RowReader(writer.connection()), revision -> {});
         this.insert = prepareInsert(writer.connection());
         this.lastPacked = Revision.lastOf(writer.revision());
@@ -73,7 +73,9 @@ final class SqliteKeySpace implements KeySpace {
         return index.latest(key);
     }
 
-    /** Appends a version. Within a main revision sub revisions count from 0 without a gap, and so do main revisions. */
+    /**
+     * Appends a version. Main revisions must be consecutive, and so must the sub revisions within each, starting at 0.
+     */
     @Override
     public void append(Revision revision, KeyValue kv) {
         writer.requireOpen();
@@ -94,14 +96,14 @@ final class SqliteKeySpace implements KeySpace {
         writtenBytes += kv.key().length() + kv.value().length();
     }
 
-    /** How many bytes of keys and values were appended since the last call. */
+    /** Returns the bytes of keys and values that were appended since the last call. */
     long takeWrittenBytes() {
         long bytes = writtenBytes;
         writtenBytes = 0;
         return bytes;
     }
 
-    /** Readers of the history rely on it to notice rows that are missing. */
+    /** Checks that revisions have no gaps. History readers rely on this to detect missing rows. */
     private void requireNext(Revision revision) {
         boolean next = revision.sub() == 0
                 ? revision.main() == Revision.mainOf(lastPacked) + 1
@@ -152,9 +154,9 @@ final class SqliteKeySpace implements KeySpace {
     }
 
     /**
-     * The version of {@code key} alive just before main revision {@code main}, which is above the revision
-     * compacted to when the open or last batch began; null if there is none. A compaction of that same batch does
-     * not matter: its rows go later.
+     * Returns the version of {@code key} just before main revision {@code main}, or null if the key did not exist.
+     * {@code main} must be above the revision that was compacted when the open or last batch began. A compaction within
+     * that batch does not matter, because its rows are deleted later.
      */
     @Nullable KeyValue previous(Bytes key, long main) {
         return reads.get(key, main - 1);

@@ -11,7 +11,7 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The stored leases. Belongs to the apply thread; changes go into the open transaction. */
+/** The lease table in SQLite. Used only by the apply thread; changes are part of the open transaction. */
 final class SqliteLeases {
     private final Writer writer;
     private final PreparedStatement insert;
@@ -27,7 +27,7 @@ final class SqliteLeases {
         return connection.prepareStatement("INSERT INTO lease (id, ttl, remaining, checksum) VALUES (?, ?, ?, ?)");
     }
 
-    /** Returns the record's checksum. */
+    /** Inserts a lease and returns its checksum. */
     static long insert(PreparedStatement insert, Checksum checksum, Lease lease) throws SQLException {
         long stored = checksum(checksum, lease);
         insert.setLong(1, lease.id());
@@ -38,7 +38,7 @@ final class SqliteLeases {
         return stored;
     }
 
-    /** All leases, by id, each verified. */
+    /** Loads and verifies all leases, sorted by id. */
     static List<Lease> load(Connection connection, RecordSum sum) throws SQLException {
         Checksum checksum = new Checksum();
         List<Lease> leases = new ArrayList<>();
@@ -57,10 +57,10 @@ final class SqliteLeases {
     }
 
     /**
-     * Forgets how much time leases had left, so that they begin with all of it.
+     * Clears the checkpointed remaining time of all leases, so that they restart with their full TTL.
      *
-     * @param before gets the sum of all leases as they were
-     * @param after gets that of all as they are then
+     * @param before accumulates the leases' old checksums
+     * @param after accumulates their new checksums
      */
     static void renewAll(Connection connection, RecordSum before, RecordSum after) throws SQLException {
         Checksum checksum = new Checksum();

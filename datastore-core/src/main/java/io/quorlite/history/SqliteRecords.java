@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The stored system records. Belongs to the apply thread; changes go into the open transaction. */
+/** The table of system records in SQLite. Used only by the apply thread; changes are part of the open transaction. */
 final class SqliteRecords {
     private static final String INSERT = "INSERT INTO system (name, version, checksum, value) VALUES (?, ?, ?, ?)";
 
@@ -26,7 +26,10 @@ final class SqliteRecords {
         this.delete = writer.connection().prepareStatement("DELETE FROM system WHERE name = ? RETURNING checksum");
     }
 
-    /** All records, by name, each verified; none from a database of a version that had no such table. */
+    /**
+     * Loads and verifies all system records, sorted by name. Returns an empty list for a schema version without that
+     * table.
+     */
     static List<SystemRecord> load(Connection connection, RecordSum sum) throws SQLException {
         List<SystemRecord> records = new ArrayList<>();
         if (!Schema.hasSystemRecords(Schema.check(connection))) {
@@ -48,7 +51,7 @@ final class SqliteRecords {
         return records;
     }
 
-    /** Adds records to a database that has none of their names. */
+    /** Inserts records whose names do not exist in the database yet. */
     static void insert(Connection connection, List<SystemRecord> records, RecordSum sum) throws SQLException {
         Checksum checksums = new Checksum();
         try (PreparedStatement insert = connection.prepareStatement(INSERT)) {
@@ -86,7 +89,7 @@ final class SqliteRecords {
         }
     }
 
-    /** Returns the checksum of what was there, null for nothing. */
+    /** Deletes a record and returns its checksum, or null if it did not exist. */
     private @Nullable Long remove(String name) {
         writer.requireOpen();
         try {

@@ -13,8 +13,9 @@ import java.sql.Statement;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A backup on its way into the running cluster, in two tables that are there for that time only: an older program knows
- * nothing of them, and need not. Belongs to the apply thread; changes go into the open transaction.
+ * Stages a backup that is being restored into the running cluster. It uses two tables that exist only during the
+ * restore, so older binaries need not know them. Used only by the apply thread; changes are part of the open
+ * transaction.
  */
 final class SqliteStaging {
     private static final String CREATE_STAGING = """
@@ -33,7 +34,7 @@ final class SqliteStaging {
           data     BLOB    NOT NULL
         ) STRICT""";
 
-    /** What takes the pieces, in order. */
+    /** Receives the chunks of a staged backup, in order. */
     interface Pieces {
         void next(byte[] piece) throws SQLException;
     }
@@ -46,7 +47,7 @@ final class SqliteStaging {
         show(read(writer.connection()));
     }
 
-    /** What is there of a backup, null for nothing. */
+    /** Returns the state of the staged backup, or null if there is none. */
     static @Nullable Staging read(Connection connection) throws SQLException {
         if (SqliteDatabase.number(connection, "SELECT count(*) FROM sqlite_schema WHERE name = 'staging'") == 0) {
             return null;
@@ -66,7 +67,11 @@ final class SqliteStaging {
         }
     }
 
-    /** @throws CorruptDatabaseException if the pieces are not those that {@code staging} speaks of */
+    /**
+     * Passes the staged chunks to {@code pieces}, in order.
+     *
+     * @throws CorruptDatabaseException if their total size or hash does not match {@code staging}
+     */
     static void readPieces(Connection connection, Staging staging, Pieces pieces) throws SQLException {
         Staging found = Staging.of(staging.id(), staging.bytes());
         try (Statement statement = connection.createStatement();
@@ -126,7 +131,10 @@ final class SqliteStaging {
         show(staging);
     }
 
-    /** From now on no program opens the database that would not load the backup. */
+    /**
+     * Marks the staged backup for loading. The new schema version keeps binaries that would not load it from opening
+     * the database.
+     */
     void decide(Staging decided) {
         save(decided);
         run(statement -> statement.executeUpdate("PRAGMA user_version = " + Schema.LOADING));
@@ -138,20 +146,20 @@ final class SqliteStaging {
         writer.shrunk();
     }
 
-    /** Removes the tables, if they are there. */
+    /** Drops the staging tables if they exist. */
     static void dropTables(Statement statement) throws SQLException {
         statement.executeUpdate("DROP TABLE IF EXISTS staging");
         statement.executeUpdate("DROP TABLE IF EXISTS staged_piece");
     }
 
-    /** How many bytes were written since the last call. */
+    /** Returns the bytes staged since the last call. */
     long takeWrittenBytes() {
         long bytes = writtenBytes;
         writtenBytes = 0;
         return bytes;
     }
 
-    /** What is staged is not yet data, and shall keep nobody from writing. */
+    /** Excludes the staged bytes from the in-use size, so that a staged backup does not cause writes to be rejected. */
     private void show(@Nullable Staging staging) {
         writer.stagedBytes(staging == null ? 0 : staging.staged());
     }

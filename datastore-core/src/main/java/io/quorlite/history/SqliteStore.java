@@ -37,17 +37,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The durable store: values and metadata in SQLite, the key index in the heap.
+ * The durable key-value store: values and metadata are in SQLite, the key index is on the heap.
  *
- * <p>One thread writes, the apply thread: {@link #begin}, changes through {@link #keySpace}, the lease and the record
- * methods, {@link #commit}; between batches {@link #save} and {@link #compactSlice}. Any thread reads: {@link #read},
- * {@link #history}, {@link #hash}, {@link #copyTo}, {@link #persist}. Readers see a batch after its commit, whole.
+ * <p>Only the apply thread writes. A batch consists of {@link #begin}, changes through {@link #keySpace} and the lease
+ * and record methods, and {@link #commit}; {@link #save} and {@link #compactSlice} run between batches. Any thread may
+ * call {@link #read}, {@link #history}, {@link #hash}, {@link #copyTo} and {@link #persist}. A batch becomes visible to
+ * readers atomically when it is committed.
  *
- * <p>A {@link StorageException}, or its subtype {@link CorruptDatabaseException}, from any method means that the node
- * must stop: {@link #abandon} the store then, do not close it.
+ * <p>If any method throws {@link StorageException} or its subtype {@link CorruptDatabaseException}, the node must stop.
+ * Call {@link #abandon} in that case, not {@link #close}.
  */
 public final class SqliteStore implements Store {
-    /** Opens databases of SQLite. */
+    /** The factory for stores in SQLite files. */
     public static final Factory FACTORY = new Factory() {
         @Override
         public Store open(Path file, int readConnections, Consumer<Throwable> fatal) throws IOException {
@@ -82,10 +83,10 @@ public final class SqliteStore implements Store {
 
     private static final Logger log = LoggerFactory.getLogger(SqliteStore.class);
 
-    /** A transaction writes its part of the meta page and the table's right edge again, however little is in it. */
+    /** The fixed cost of a transaction: it always rewrites the meta page and the last page of the history. */
     private static final long TRANSACTION_BYTES = 2L * DatabasePages.BYTES;
 
-    /** Of rows kept in memory: what a control plane works on at the moment, and a small share of any heap. */
+    /** The size of the row cache: enough for a control plane's working set, and a small share of any heap. */
     private static final long HOT_BYTES =
             Math.min(32L << 20, Runtime.getRuntime().maxMemory() / 16);
 
@@ -102,21 +103,21 @@ public final class SqliteStore implements Store {
     private final Packing packing;
     private final Checkpointer checkpointer;
 
-    // Handed out once, then let go.
+    // Loaded at startup, handed out once and then released.
     private List<Lease> loadedLeases;
     private SortedMap<Bytes, Long> loadedAttachments;
     private List<SystemRecord> loadedRecords;
 
     /**
-     * What readers may see. A crash takes the part of it back that is not saved, or not yet on the disk; the log, which had
-     * it first, brings the same again.
+     * The state that is visible to readers. A crash loses the part that is not yet saved and synced; replaying the Raft
+     * log restores it.
      */
     private volatile Published published;
 
-    /** Of the last entry that is committed in the database. Follows {@link #published}. */
+    /** The index of the last entry that is committed in SQLite. It never runs ahead of {@link #published}. */
     private volatile long savedIndex;
 
-    private long unsavedBatches; // the apply thread's
+    private long unsavedBatches; // apply thread only
 
     private record Published(StorePosition position, UnsavedRows.View unsaved) {}
 
@@ -152,18 +153,22 @@ public final class SqliteStore implements Store {
     }
 
     /**
-     * Opens the database, which is made where it is missing, and rebuilds the index from it.
+     * Opens the database, creating it if necessary, and rebuilds the key index.
      *
-     * @param file the database file; its directory exists and the process has it for itself
-     * @param readConnections how many reads go on at the same time; more wait
-     * @param fatal hears of an error on the checkpoint thread, after which the node must stop
-     * @throws CorruptDatabaseException if anything read is damaged
+     * @param file the database file; its directory must exist, and this process must have exclusive access
+     * @param readConnections the maximum number of concurrent reads; further reads wait
+     * @param fatal called with an error on the checkpoint thread, after which the node must stop
+     * @throws CorruptDatabaseException if any record that is read is corrupt
      */
     public static SqliteStore open(Path file, int readConnections, Consumer<Throwable> fatal) throws IOException {
         return open(file, readConnections, HOT_BYTES, fatal);
     }
 
-    /** @param hotBytes how many bytes of rows are kept in memory */
+    /**
+     * Opens the database with a row cache of the given size.
+     *
+     * @param hotBytes the maximum size of the row cache
+     */
     static SqliteStore open(Path file, int readConnections, long hotBytes, Consumer<Throwable> fatal)
             throws IOException {
         SqliteDatabase<RowReader> database = openLoaded(file, readConnections);
@@ -178,7 +183,10 @@ public final class SqliteStore implements Store {
         }
     }
 
-    /** With the data of a backup, where that was decided: whatever came in between, it happens at the next opening. */
+    /**
+     * Opens the database. If a staged backup is marked for loading, it first replaces the data with that backup, so a
+     * pending restore also completes after a crash.
+     */
     static SqliteDatabase<RowReader> openLoaded(Path file, int readConnections) throws IOException {
         SqliteDatabase<RowReader> database = SqliteDatabase.open(file, Schema.TABLES, readConnections);
         Staging staging;
@@ -196,10 +204,6 @@ public final class SqliteStore implements Store {
         return SqliteDatabase.open(file, Schema.TABLES, readConnections);
     }
 
-    /**
-     * Hands over what was loaded: every lease, by id, then every key that hangs on one, in key order, with that lease's
-     * id. Once, before the first batch.
-     */
     @Override
     public void restoreLeases(Consumer<Lease> granted, BiConsumer<Bytes, Long> attached) {
         loadedLeases.forEach(granted);
@@ -208,7 +212,6 @@ public final class SqliteStore implements Store {
         loadedAttachments = new TreeMap<>();
     }
 
-    /** Hands over the system records that were loaded, by name. Once, before the first batch. */
     @Override
     public List<SystemRecord> takeRecords() {
         List<SystemRecord> loaded = loadedRecords;
@@ -216,39 +219,33 @@ public final class SqliteStore implements Store {
         return loaded;
     }
 
-    // ---- the apply thread
+    // ---- called by the apply thread
 
-    /** Begins a batch. */
     @Override
     public void begin() {
         writer.begin();
     }
 
-    /** The key space for the apply thread; its changes belong to the batch that is open. */
     @Override
     public KeySpace keySpace() {
         return keySpace;
     }
 
-    /** Saves a lease, new or changed, with the batch that is open. */
     @Override
     public void saveLease(Lease lease) {
         leases.save(lease);
     }
 
-    /** Deletes a lease, if it is there, with the batch that is open. */
     @Override
     public void deleteLease(long id) {
         leases.delete(id);
     }
 
-    /** Saves a system record, new or changed, with the batch that is open. */
     @Override
     public void saveRecord(SystemRecord record) {
         records.save(record);
     }
 
-    /** Deletes a system record, if it is there, with the batch that is open. */
     @Override
     public void deleteRecord(String name) {
         records.delete(name);
@@ -283,17 +280,12 @@ public final class SqliteStore implements Store {
         staging.drop();
     }
 
-    /** Sets the cluster's id with the batch that is open. */
     @Override
     public void clusterId(long id) {
         writer.requireOpen();
         writer.clusterId(id);
     }
 
-    /**
-     * The version of {@code key} alive before main revision {@code main} of the open or the last batch, null where
-     * there is none. For the events of that batch it is found even where a compaction in it passed them.
-     */
     @Override
     public @Nullable KeyValue previous(Bytes key, long main) {
         return keySpace.previous(key, main);
@@ -335,7 +327,9 @@ public final class SqliteStore implements Store {
         published = new Published(position, unsaved.view());
     }
 
-    /** After a commit of all that is published. */
+    /**
+     * Updates the saved index and notifies the checkpointer, after everything published has been committed in SQLite.
+     */
     private void saved() {
         long index = published.position.appliedIndex();
         long entries = index - savedIndex;
@@ -350,18 +344,11 @@ public final class SqliteStore implements Store {
         return writer.contentHash();
     }
 
-    /** Whether a compaction has rows left to remove, or pages to give back. */
     @Override
     public boolean isCompactionPending() {
         return compaction.isPending();
     }
 
-    /**
-     * Removes some of what compactions superseded, in a transaction of its own, between batches.
-     *
-     * @param rowsMax how many rows at most
-     * @return whether nothing is left to do
-     */
     @Override
     public boolean compactSlice(int rowsMax) {
         save();
@@ -395,31 +382,23 @@ public final class SqliteStore implements Store {
         checkpointer.spareDisk(little);
     }
 
-    // ---- any thread
+    // ---- called by any thread
 
     @Override
     public StorePosition position() {
         return published.position;
     }
 
-    /**
-     * Reads from one consistent view of the key space, whose {@link KeySpace#currentRevision()} is
-     * fixed. {@code evaluation} may run more than once and must have no effects;
-     * {@link KeySpace#LATEST} means the view's revision in it.
-     *
-     * @throws MvccException {@link MvccException.Kind#COMPACTED} where it read at an older
-     *     revision that a compaction passed
-     */
     @Override
     public <T> T read(Function<KeySpace, T> evaluation) {
         while (true) {
-            Published seen = published; // first of all; see ReadView
+            Published seen = published; // must be read first; see ReadView
             try {
                 return database.readers()
                         .read(rows -> evaluation.apply(
                                 new ReadView(seen.position, this::position, index, hot, seen.unsaved.over(rows))));
             } catch (ReadView.OvertakenException e) {
-                // Only a compaction at a newer revision brings us here, so this ends.
+                // Retry with a new view. Each retry needs another compaction at a newer revision, so the loop ends.
             }
         }
     }
@@ -436,7 +415,7 @@ public final class SqliteStore implements Store {
 
     @Override
     public void prefetch(List<Bytes> keys) {
-        Published seen = published; // first: rows of batches to come are not there to be read yet
+        Published seen = published; // read first: rows of later batches may not be readable yet
         database.readers().read(rows -> {
             new KeyReads(index, hot, seen.unsaved.over(rows), compacted -> {}).prefetch(keys, seen.position.revision());
             return true;
@@ -452,17 +431,6 @@ public final class SqliteStore implements Store {
         }
     }
 
-    /**
-     * Reads the history: main revisions from {@code from} to {@code to}, or to the newest where that is smaller, whole
-     * and in order, until enough was found or looked at; one revision at least.
-     *
-     * @param wanted of which keys events are wanted
-     * @param prevKv whether events carry the version before
-     * @param revisionsMax from how many main revisions events are taken
-     * @param bytesMax how many bytes of keys and values; the revision that reaches it is taken whole
-     * @throws MvccException {@link MvccException.Kind#COMPACTED} if {@code from} is below the
-     *     compacted revision, before or after
-     */
     @Override
     public HistoryBatch history(
             long from, long to, Predicate<Bytes> wanted, boolean prevKv, int revisionsMax, long bytesMax) {
@@ -477,10 +445,6 @@ public final class SqliteStore implements Store {
                         .read(from, last));
     }
 
-    /**
-     * Hashes the history up to {@code revision}, 0 for the newest, verifying all of it. Takes
-     * time with the database's size.
-     */
     @Override
     public HistoryHash hash(long revision) {
         try (ReadConnection<RowReader> connection = database.openReader()) {
@@ -501,8 +465,8 @@ public final class SqliteStore implements Store {
 
     @Override
     public long verify(long from, int rowsMax, long bytesMax) {
-        long[] seen = new long[3]; // rows, bytes, the last row
-        long last = Revision.lastOf(position().revision()); // what comes after it is no older than this look
+        long[] seen = new long[3]; // row count, byte count, packed revision of the last row
+        long last = Revision.lastOf(position().revision()); // later rows were only just written, so they are skipped
         database.readers().read(rows -> {
             seen[0] = 0;
             seen[1] = 0;
@@ -550,7 +514,6 @@ public final class SqliteStore implements Store {
                 "revision " + revision + " is below the compacted revision " + position.compactRevision());
     }
 
-    /** The size as of the last commit. */
     @Override
     public DatabaseSize size() {
         return writer.size();
@@ -572,26 +535,25 @@ public final class SqliteStore implements Store {
         }
     }
 
-    // ---- files nobody has open
+    // ---- files that are not open
 
     /**
-     * How far the store in {@code file} is; changes nothing.
+     * Reads the position of the store in {@code file} without modifying the file.
      *
-     * @return null where there is none, or where it cannot be looked at without a change
+     * @return null if there is no store, or if it cannot be read without modifying it
      */
     public static @Nullable StorePosition position(Path file) throws IOException {
         return StoppedDatabase.ask(file, connection -> StorePosition.of(MetaTable.read(connection)));
     }
 
-    /** Copies the database of a member that does not run; see {@link StoppedDatabase#copy}. */
+    /** Copies the database of a stopped member; see {@link StoppedDatabase#copy}. */
     public static void copyStopped(Path file, Path target) throws IOException {
         StoppedDatabase.copy(file, target);
     }
 
     /**
-     * Verifies {@code copy} and moves it into the place of {@code file}, which must be closed or
-     * abandoned; a crash leaves the old database or the new one. Both are on the same file system. On
-     * return it is in place durably, to be opened.
+     * Verifies {@code copy} and durably replaces {@code file} with it. A crash leaves either the old database or the
+     * new one. Both paths must be on the same file system, and the store on {@code file} must be closed or abandoned.
      */
     public static CopiedDatabase install(Path copy, Path file) throws IOException {
         CopiedDatabase verified = CopyCheck.verify(copy);
@@ -599,7 +561,7 @@ public final class SqliteStore implements Store {
         return verified;
     }
 
-    /** Closes after the last batch and the last read. */
+    /** Saves pending batches and closes the database. Call it after the last batch and the last read. */
     @Override
     public void close() {
         try {
@@ -614,8 +576,8 @@ public final class SqliteStore implements Store {
     }
 
     /**
-     * Lets go of the database after an error, or where it will be replaced: rolls back, and writes nothing more.
-     * Closing would move the WAL into the file, on storage that has just failed.
+     * Releases the database after an error or before it is replaced: rolls back and writes nothing more. A normal close
+     * would checkpoint the WAL to storage that may have just failed.
      */
     @Override
     public void abandon() {

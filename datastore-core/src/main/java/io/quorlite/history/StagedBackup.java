@@ -21,16 +21,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Puts a backup that came through the log in the place of the data it lies beside. All it needs is in the database, so
- * it can be done again after a crash at any point, and by whoever was sent a copy; it makes of equal databases equal
- * ones. Stateless.
+ * Replaces a database's data with the backup that was staged in it through the log. The database holds all the input,
+ * so the operation can be repeated after a crash at any point, and by a member that received the database as a
+ * snapshot. The result is deterministic. Stateless.
  */
 final class StagedBackup {
     private static final Logger log = LoggerFactory.getLogger(StagedBackup.class);
 
     private StagedBackup() {}
 
-    /** @param file nobody has it open, nor SQL databases beside it, and it has no WAL */
+    /**
+     * Replaces the database {@code file} with its staged backup.
+     *
+     * @param file must be closed and have no WAL; its SQL databases must be closed too
+     */
     static void load(Path file, Staging staging) throws IOException {
         Path loading = DatabaseFiles.sibling(file, ".loading");
         Files.deleteIfExists(loading);
@@ -59,8 +63,9 @@ final class StagedBackup {
     }
 
     /**
-     * What is newest could still be in the WAL, if another process kept it from being moved. Without it the data would
-     * begin too early in the log, and entries from before the backup would be applied to it.
+     * Checks that the database file has the latest staging state. The newest transactions could still be in the WAL if
+     * another process blocked the checkpoint. The restored database would then get too low an applied index, and
+     * entries from before the restore would be applied to it.
      */
     private static void requireNewest(Connection connection, Staging staging) throws SQLException {
         if (!staging.equals(SqliteStaging.read(connection))) {
@@ -82,9 +87,12 @@ final class StagedBackup {
         }
     }
 
-    /** With their WALs: whoever opens them there finds all that they had. */
+    /**
+     * Preserves the SQL databases in the directory {@code former}, with their WALs so that no committed data is
+     * missing.
+     */
     private static void keepDatabases(Path databases, Path former) throws IOException {
-        FormerDatabases.deleteDirectory(former); // of an attempt that was cut short
+        FormerDatabases.deleteDirectory(former); // left by an interrupted attempt
         Files.createDirectories(former);
         try (DirectoryStream<Path> files = Files.newDirectoryStream(databases, "*.db{,-wal}")) {
             for (Path file : files) {
@@ -93,9 +101,12 @@ final class StagedBackup {
         }
     }
 
-    /** By a second name, which is left alone when the file gets another content: nothing is copied. */
+    /**
+     * Preserves {@code file} as {@code former} with a hard link, which keeps the old content when the file is replaced.
+     * Copies the file if hard links are unsupported.
+     */
     private static void keep(Path file, Path former) throws IOException {
-        Files.deleteIfExists(former); // of an attempt that was cut short
+        Files.deleteIfExists(former); // left by an interrupted attempt
         try {
             Files.createLink(former, file);
         } catch (UnsupportedOperationException | FileSystemException e) {

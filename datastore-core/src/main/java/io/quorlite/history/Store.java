@@ -23,52 +23,55 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a member keeps its state in: {@link SqliteStore}, or in a simulation a store in memory that crashes on demand.
+ * A member's state storage: {@link SqliteStore}, or in simulations an in-memory store that can crash on demand.
  *
- * <p>One thread writes, the apply thread: {@link #begin}, changes through {@link #keySpace}, the lease and the record
- * methods, {@link #commit}; between batches {@link #save} and {@link #compactSlice}. Any thread reads: {@link #read},
- * {@link #history}, {@link #hash}, {@link #copyTo}, {@link #persist}. Readers see a batch after its commit, whole.
+ * <p>Only the apply thread writes. A batch consists of {@link #begin}, changes through {@link #keySpace} and the lease
+ * and record methods, and {@link #commit}; {@link #save} and {@link #compactSlice} run between batches. Any thread may
+ * call {@link #read}, {@link #history}, {@link #hash}, {@link #copyTo} and {@link #persist}. A batch becomes visible to
+ * readers atomically when it is committed.
  *
- * <p>An exception other than an {@link MvccException} from any method means that the node must stop: {@link #abandon}
- * the store then, do not close it.
+ * <p>If any method throws an exception other than {@link MvccException}, the node must stop. Call {@link #abandon} in
+ * that case, not {@link #close}.
  */
 public interface Store extends LeaseStore, SystemStore, StagingStore, AutoCloseable {
-    /** Opens stores, and puts copies in the place of those that nobody has open. */
+    /** Opens stores, and inspects and installs store files that are not open. */
     interface Factory {
         /**
-         * Opens the store, which is made where it is missing.
+         * Opens the store, creating it if necessary.
          *
-         * @param file the database file; its directory exists and the process has it for itself
-         * @param readConnections how many reads go on at the same time; more wait
-         * @param fatal hears of an error on a thread of the store's own, after which the node must stop
+         * @param file the database file; its directory must exist, and this process must have exclusive access
+         * @param readConnections the maximum number of concurrent reads; further reads wait
+         * @param fatal called with an error on one of the store's background threads, after which the node must stop
          */
         Store open(Path file, int readConnections, Consumer<Throwable> fatal) throws IOException;
 
         /**
-         * Verifies {@code copy} and moves it into the place of {@code file}, durably; a
-         * crash leaves the one or the other.
+         * Verifies {@code copy} and durably replaces {@code file} with it. A crash leaves either the old file or the
+         * new one.
          */
         void install(Path copy, Path file) throws IOException;
 
         /**
-         * How far the store in {@code file} is, which may be damaged elsewhere; changes nothing.
+         * Reads the position of the store in {@code file} without modifying the file. Other parts of the file may be
+         * corrupt.
          *
-         * @return null where that cannot be found out
+         * @return null if the position cannot be read
          */
         default @Nullable StorePosition position(Path file) throws IOException {
             return null;
         }
 
         /**
-         * The SQL databases that lie behind the store in the file {@code copy}.
+         * Returns the SQL databases that are appended to the store in the file {@code copy}.
          *
-         * @throws io.quorlite.bundle.DamagedBundleException if they are not those that the store names
+         * @throws io.quorlite.bundle.DamagedBundleException if they are not the databases that the store's system
+         *     records list
          */
         default Bundle behind(Path copy) throws IOException {
             return new Bundle(0, List.of());
         }
 
-        /** The cluster's own records in {@code copy}, by name. */
+        /** Returns the system records in {@code copy}, sorted by name. */
         default List<SystemRecord> records(Path copy) throws IOException {
             return List.of();
         }
@@ -76,172 +79,173 @@ public interface Store extends LeaseStore, SystemStore, StagingStore, AutoClosea
         /**
          * Verifies {@code copy} as {@link #install} does.
          *
-         * @throws io.quorlite.sqlite.CorruptDatabaseException if it is not sound
+         * @throws io.quorlite.sqlite.CorruptDatabaseException if the copy is corrupt
          */
         default void verify(Path copy, Pace pace) throws IOException {}
     }
 
     /**
-     * Hands over what was loaded: every lease, by id, then every key that hangs on one, in key order, with that lease's
-     * id. Once, before the first batch.
+     * Reports the leases that were loaded at startup: first each lease in id order, then each attached key with its
+     * lease id in key order. Call it once, before the first batch.
      */
     void restoreLeases(Consumer<Lease> granted, BiConsumer<Bytes, Long> attached);
 
-    /** Hands over the system records that were loaded, by name. Once, before the first batch. */
+    /** Returns the system records that were loaded at startup, sorted by name. Call it once, before the first batch. */
     List<SystemRecord> takeRecords();
 
     /** Begins a batch. */
     void begin();
 
-    /** The key space for the apply thread; its changes belong to the batch that is open. */
+    /** Returns the apply thread's key space. Changes to it are part of the open batch. */
     KeySpace keySpace();
 
-    /** Sets the cluster's id with the batch that is open. */
+    /** Sets the cluster id as part of the open batch. */
     void clusterId(long id);
 
     /**
-     * The version of {@code key} alive before main revision {@code main} of the open or the last batch, null where
-     * there is none. For the events of that batch it is found even where a compaction in it passed them.
+     * Returns the version of {@code key} just before main revision {@code main}, or null if the key did not exist.
+     * {@code main} must belong to the open or the last batch. The version is found even if that batch also compacted
+     * past {@code main}.
      */
     @Nullable KeyValue previous(Bytes key, long main);
 
-    /** Commits the batch, whole, with the log position it brings the store to, and makes it visible. */
+    /** Atomically commits the batch together with its log position, and makes it visible. */
     default void commit(long appliedIndex, long appliedTerm, long stateHash) {
         commit(appliedIndex, appliedTerm, stateHash, () -> {});
     }
 
     /**
-     * Commits the batch. It may be written only with those that follow, in one transaction with them: until {@link #save} a
-     * crash takes it from the store, and the log has to bring it again, as after a loss of power.
+     * Commits the batch. The store may defer the write and combine it with later batches in one transaction. Until
+     * {@link #save}, a crash loses the batch, and it must be replayed from the Raft log.
      *
-     * @param beforeVisible runs when the batch is committed and not yet visible: there its
-     *     events are queued for watchers
+     * @param beforeVisible runs after the commit and before readers can see the batch; used to queue the batch's watch
+     *     events
      */
     void commit(long appliedIndex, long appliedTerm, long stateHash, Runnable beforeVisible);
 
     /**
-     * A hash of all that is stored, with the batch that is open: the same for stores with the same content. Costs nothing. For
-     * the apply thread.
+     * Returns a hash of the stored content, including the open batch. Stores with equal content have equal hashes.
+     * Takes constant time; apply thread only.
      *
-     * @return 0 where it cannot be compared, as a compaction has rows left to remove
+     * @return 0 if the hash is not comparable because a compaction still has rows to delete
      */
     default long contentHash() {
         return 0;
     }
 
-    /** Whether there is something for {@link #save}. Any thread. */
+    /** Returns whether any committed batch is waiting for {@link #save}. Any thread may call it. */
     default boolean isUnsaved() {
         return false;
     }
 
-    /** Writes all that was committed, so that the end of the process does not take it. Between batches. */
+    /** Writes all committed batches, so that they survive a process crash. Call it between batches. */
     default void save() {}
 
-    /** Whether a compaction has rows left to remove, or pages to give back. */
+    /** Returns whether a compaction still has rows to delete or pages to release. */
     boolean isCompactionPending();
 
     /**
-     * Removes some of what compactions superseded, in a transaction of its own, between batches.
+     * Deletes some of the rows that compactions superseded, in a separate transaction. Call it between batches.
      *
-     * @param rowsMax how many rows at most
-     * @return whether nothing is left to do
+     * @param rowsMax the maximum number of rows to delete
+     * @return whether no work is left
      */
     boolean compactSlice(int rowsMax);
 
     /**
-     * Gives some of the room back that data does not need, in a transaction of its own, between batches.
+     * Runs one slice of defragmentation, in a separate transaction. Call it between batches.
      *
-     * @param rows whether rows may be moved for it, which takes some room itself
-     * @return whether nothing is left to do; the call after that begins anew
+     * @param rows whether rows may be moved, which temporarily needs extra disk space
+     * @return whether defragmentation is complete; the next call then starts from the beginning
      */
     default boolean packSlice(boolean rows) {
         return true;
     }
 
     /**
-     * Gives the room back that is kept for transactions to come. Between batches, best just after {@link #persist}.
+     * Releases the disk space of the WAL. Call it between batches, ideally right after {@link #persist}.
      *
-     * @return false where somebody who reads is in the way
+     * @return false if an active reader prevented it
      */
     default boolean giveLogBack() {
         return true;
     }
 
-    /** How much its files take on the disk. Any thread. */
+    /** Returns the total size of the store's files, in bytes. Any thread may call it. */
     default long diskBytes() {
         return size().totalBytes();
     }
 
     /**
-     * Takes little room beside the data itself from now on, at the cost of speed, or as much as is
-     * good for that. Between batches.
+     * Switches between minimizing disk use at the cost of speed ({@code little} is true) and normal operation. Call it
+     * between batches.
      */
     default void spareDisk(boolean little) {}
 
-    /** What is committed and visible. */
+    /** Returns the position of the last committed and visible batch. */
     StorePosition position();
 
     /**
-     * Reads from one consistent view of the key space, whose {@link KeySpace#currentRevision()} is
-     * fixed. {@code evaluation} may run more than once and must have no effects;
-     * {@link KeySpace#LATEST} means the view's revision in it.
+     * Runs {@code evaluation} on a consistent view of the key space with a fixed {@link KeySpace#currentRevision()}. It
+     * may run more than once and must have no side effects. In the view, {@link KeySpace#LATEST} means the view's
+     * revision.
      *
-     * @throws MvccException {@link MvccException.Kind#COMPACTED} where it read at an older
-     *     revision that a compaction passed
+     * @throws MvccException of kind {@link MvccException.Kind#COMPACTED} if it read an older revision that has been
+     *     compacted
      */
     <T> T read(Function<KeySpace, T> evaluation);
 
     /**
-     * The same if all it reads is in memory, without ever waiting; else null.
-     * {@code evaluation} may be given up halfway.
+     * Runs {@code evaluation} like {@link #read}, but without blocking. Returns null if the read cannot be served from
+     * memory; the evaluation may then have been aborted partway.
      */
     default <T> @Nullable T readInMemory(Function<KeySpace, T> evaluation) {
         return null;
     }
 
     /**
-     * Whether a read of {@code range} has to look at more than {@code keys} keys; answers at once, and
-     * may err where nobody has to wait.
+     * Returns whether a read of {@code range} must visit more than {@code keys} keys. Never blocks. A store whose reads
+     * never block may always return false.
      */
     default boolean holdsMoreThan(KeyRange range, int keys) {
         return false;
     }
 
-    /** How many keys are alive in {@code range} now, from memory, without ever waiting. */
+    /** Returns the current number of keys in {@code range}. Uses only memory and never blocks. */
     long count(KeyRange range);
 
     /**
-     * Takes the newest versions of {@code keys} into memory, as far as there is room, for reads that
-     * come next. May wait for the disk.
+     * Loads the newest versions of {@code keys} into the row cache for upcoming reads, as far as they fit. May block on
+     * disk I/O.
      */
     default void prefetch(List<Bytes> keys) {}
 
     /**
-     * Reads the history: main revisions from {@code from} to {@code to}, or to the newest where that is smaller, whole
-     * and in order, until enough was found or looked at; one revision at least.
+     * Reads the events of the main revisions {@code from} to {@code to} (at most to the newest), in order, until a
+     * limit is reached. It reads at least one revision and never splits a revision.
      *
-     * @param wanted of which keys events are wanted
-     * @param prevKv whether events carry the version before
-     * @param revisionsMax from how many main revisions events are taken
-     * @param bytesMax how many bytes of keys and values; the revision that reaches it is taken whole
-     * @throws MvccException {@link MvccException.Kind#COMPACTED} if {@code from} is below the
-     *     compacted revision, before or after
+     * @param wanted selects the keys whose events are returned
+     * @param prevKv whether events include the previous version
+     * @param revisionsMax the maximum number of main revisions to return events from
+     * @param bytesMax the limit on key and value bytes; the revision that reaches it is still returned in full
+     * @throws MvccException of kind {@link MvccException.Kind#COMPACTED} if {@code from} is below the compacted
+     *     revision before or after the read
      */
     HistoryBatch history(long from, long to, Predicate<Bytes> wanted, boolean prevKv, int revisionsMax, long bytesMax);
 
     /**
-     * Hashes the history up to {@code revision}, 0 for the newest, verifying all of it. Takes
-     * time with the database's size.
+     * Hashes and verifies the history up to {@code revision}, or all of it if that is 0. Takes time in proportion to
+     * the database's size.
      */
     HistoryHash hash(long revision);
 
     /**
-     * Verifies some rows of the history, from the packed revision {@code from} on; one that is damaged is thrown. Any
-     * thread.
+     * Verifies a slice of the history, starting at the packed revision {@code from}, and throws if a row is corrupt.
+     * Any thread may call it.
      *
-     * @param rowsMax after how many rows to stop
-     * @param bytesMax after how many bytes of keys and values
-     * @return where to go on, 0 after the last row
+     * @param rowsMax the number of rows after which to stop
+     * @param bytesMax the key and value bytes after which to stop
+     * @return the packed revision at which to continue, or 0 after the last row
      */
     default long verify(long from, int rowsMax, long bytesMax) {
         return 0;
@@ -259,23 +263,26 @@ public interface Store extends LeaseStore, SystemStore, StagingStore, AutoClosea
         return 0;
     }
 
-    /** The size as of the last commit. */
+    /** Returns the database size as of the last commit. */
     DatabaseSize size();
 
     /**
-     * Makes what is saved durable.
+     * Syncs all saved batches to disk.
      *
-     * @return the applied index that survives the loss of power
+     * @return the applied index that now survives a power loss
      */
     long persist() throws IOException;
 
-    /** Writes a consistent, synced copy of what is saved to {@code target}, which does not exist, while writes go on. */
+    /**
+     * Writes a consistent, synced copy of the saved batches to {@code target}, which must not exist. Writes continue
+     * meanwhile.
+     */
     CopiedDatabase copyTo(Path target) throws IOException;
 
-    /** Closes after the last batch and the last read. */
+    /** Closes the store. Call it after the last batch and the last read. */
     @Override
     void close();
 
-    /** Lets go of the store after an error, or where it will be replaced: rolls back, and writes nothing more. */
+    /** Releases the store after an error or before it is replaced: rolls back and writes nothing more. */
     void abandon();
 }

@@ -26,21 +26,27 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The file of a store that no member has open, made into a backup and back. Stateless. */
+/** Inspects store files that no member has open, and converts them to and from backups. Stateless. */
 public final class StoreFile {
-    /** The version of the tables in files that are made here. */
+    /** The schema version of the files that this binary creates. */
     public static final long SCHEMA = Schema.VERSION;
 
     private static final String ABOUT = "backup";
 
-    /** How much of a file shows whose it is: SQLite's words, and at its end the application's number. */
+    /**
+     * The number of leading bytes that identify a store file: from SQLite's magic string through the application id.
+     */
     public static final int HEAD_LENGTH = 72;
 
     private static final byte[] SQLITE = "SQLite format 3\0".getBytes(StandardCharsets.US_ASCII);
 
     private StoreFile() {}
 
-    /** @param head the first {@link #HEAD_LENGTH} bytes of a file, fewer where it has no more */
+    /**
+     * Returns whether {@code head} is the start of a store file.
+     *
+     * @param head the first {@link #HEAD_LENGTH} bytes of a file, or fewer if the file is shorter
+     */
     public static boolean isOne(byte[] head) {
         return head.length == HEAD_LENGTH
                 && Arrays.equals(head, 0, SQLITE.length, SQLITE, 0, SQLITE.length)
@@ -48,20 +54,22 @@ public final class StoreFile {
     }
 
     /**
-     * Makes a backup of a member's copy: the clients' data, users and roles, which SQL databases there are, and a table that says
-     * what it is. The cluster's other records stay behind, as authorities' keys and tokens are among them, and so does all that was deleted: the rows
-     * are written anew, and free pages have nothing left of former ones.
+     * Creates a backup from a copy of a member's database. The backup contains the clients' data, users and roles, the
+     * list of SQL databases, and a metadata table.
      *
-     * @param copy nobody else has it; after an interruption the same can be done again, and nothing else
-     * @param backup does not exist, or is empty
-     * @param about by name
-     * @param rounds how many each SQL database has had that goes with it, by id
+     * <p>Other system records are left out, because they include CA keys and tokens. All rows are rewritten, so no
+     * deleted data remains in free pages.
+     *
+     * @param copy a file that is not in use; after an interruption it is good only for repeating this call
+     * @param backup must not exist, or must be empty
+     * @param about the backup's metadata as name-value pairs
+     * @param rounds the number of commit groups of each SQL database in the backup, by database id
      */
     public static void detach(
             Path copy, Path backup, Map<String, String> about, SortedMap<Long, Long> rounds, Pace pace)
             throws IOException {
         try (Connection connection = DatabaseCopies.openDurably(copy)) {
-            connection.setAutoCommit(false); // a half of it could not be done again
+            connection.setAutoCommit(false); // one transaction, because a partial change could not be repeated
             forgetStaged(connection);
             List<SystemRecord> records = removeRecords(connection);
             addRecords(connection, AuthBackup.of(records));
@@ -75,7 +83,10 @@ public final class StoreFile {
         }
     }
 
-    /** Takes back what an interruption of {@link #detach} left half done in {@code copy}, which nothing else can read. */
+    /**
+     * Rolls back the transaction that an interrupted {@link #detach} left in {@code copy}. Until then the file cannot
+     * be read.
+     */
     public static void settle(Path copy) {
         try (Connection connection = DatabaseCopies.openDurably(copy)) {
             Schema.check(connection);
@@ -98,7 +109,7 @@ public final class StoreFile {
         }
     }
 
-    /** Removes what a database has of a backup that was to be loaded, so that it can be opened as it is. */
+    /** Removes any staged backup and its load marker, so that the database opens with its current data. */
     private static void forgetStaged(Connection connection) throws SQLException {
         try (Statement statement = connection.createStatement()) {
             SqliteStaging.dropTables(statement);
@@ -142,10 +153,12 @@ public final class StoreFile {
     }
 
     /**
-     * Makes a backup the database of a new cluster, whose revisions go on later: so many are skipped, and all up to
-     * there are compacted. Who watched the old cluster then learns that there is a gap, whatever it has seen.
+     * Converts a backup in place into the database of a new cluster. It advances the revision by
+     * {@code revisionsSkipped} and marks all earlier revisions as compacted, so every watcher of the old cluster
+     * detects the gap.
      *
-     * @param backup nobody else has it; what it was is over with a failure. Its SQL databases come beside it
+     * @param backup a file that is not in use; it is unusable after a failure. Its SQL databases are extracted next to
+     *     it.
      */
     public static void attach(Path backup, long revisionsSkipped) throws IOException {
         var unused = DatabasesBehind.take(backup, DatabaseFiles.numberedBeside(backup), 0);
@@ -160,7 +173,7 @@ public final class StoreFile {
             begin(
                     connection,
                     0,
-                    Math.max(1, meta.appliedIndex()), // a log that begins behind it sends others the database
+                    Math.max(1, meta.appliedIndex()), // at least 1, so that other members are sent a snapshot
                     Math.max(1, meta.appliedTerm()),
                     meta.stateHash(),
                     revision);
@@ -172,10 +185,11 @@ public final class StoreFile {
     }
 
     /**
-     * Makes a backup the database of a cluster that goes on: at the same place in the log, with its own records as they
-     * are, but for users and roles, and with revisions far behind those of before, which are compacted.
+     * Converts a backup in place into the database of a running cluster. The cluster keeps its log position and its
+     * system records, except for those that backups contain (users, roles and SQL databases). The store continues at
+     * {@code revision}, and all earlier revisions are compacted.
      *
-     * @param old the numbers of the database whose place it takes
+     * @param old the metadata of the database that is being replaced
      */
     static void load(Path backup, Meta old, List<SystemRecord> records, long revision) throws IOException {
         try (Connection connection = DatabaseCopies.openForChange(backup)) {
@@ -193,7 +207,10 @@ public final class StoreFile {
         return DatabaseBackup.restored(AuthBackup.restored(former, AuthBackup.of(backup)), backup);
     }
 
-    /** Leases have their whole time again: nobody could renew them. */
+    /**
+     * Drops the backup's metadata table and writes the new meta row. Leases restart with their full TTL, because
+     * clients had no chance to renew them.
+     */
     private static void begin(
             Connection connection, long clusterId, long appliedIndex, long appliedTerm, long stateHash, long revision)
             throws SQLException {
@@ -226,9 +243,9 @@ public final class StoreFile {
     }
 
     /**
-     * What a backup says that it is; empty for a store's file that is none.
+     * Returns a backup's metadata as name-value pairs, or an empty map if the store file is not a backup.
      *
-     * @throws StorageException if it cannot be read
+     * @throws StorageException if the file cannot be read
      */
     public static Map<String, String> about(Path backup) {
         Map<String, String> about = new TreeMap<>();
@@ -250,7 +267,7 @@ public final class StoreFile {
         }
     }
 
-    /** The cluster's own records in it, by name. */
+    /** Returns the system records in a store file, sorted by name. */
     public static List<SystemRecord> records(Path file) {
         try (StoreFileReader reader = StoreFileReader.open(file)) {
             return reader.records();
@@ -262,12 +279,15 @@ public final class StoreFile {
         return StoppedDatabase.ask(file, connection -> SqliteRecords.load(connection, new RecordSum()));
     }
 
-    /** How far a store is whose file nobody has open. */
+    /** Returns the position of a store file that is not open. */
     public static StorePosition position(Path file) throws IOException {
         return CopyCheck.numbers(file).position();
     }
 
-    /** What {@link Store#hash} says of it. Takes time with its size, and little memory. */
+    /**
+     * Computes the same hash as {@link Store#hash} for a store file. Takes time in proportion to the file's size, but
+     * little memory.
+     */
     public static HistoryHash hash(Path file, Pace pace) throws IOException {
         try (Connection connection = DatabaseCopies.open(file, pace)) {
             return NewestRows.hash(connection);
@@ -276,7 +296,7 @@ public final class StoreFile {
         }
     }
 
-    /** The version of its tables. */
+    /** Returns the schema version of a store file. */
     public static long schema(Path file) throws IOException {
         try (Connection connection = DatabaseCopies.open(file)) {
             return Schema.check(connection);
@@ -285,12 +305,12 @@ public final class StoreFile {
         }
     }
 
-    /** Whether this program has what it takes to open tables of that version. */
+    /** Returns whether this binary supports the given schema version. */
     public static boolean knowsSchema(long version) {
         return version <= Schema.VERSION;
     }
 
-    /** How many keys there are in it. */
+    /** Returns the number of keys in a store file at its newest revision. */
     public static long keys(Path file) throws IOException {
         try (Connection connection = DatabaseCopies.open(file)) {
             return NewestRows.keys(connection);
@@ -300,9 +320,9 @@ public final class StoreFile {
     }
 
     /**
-     * Verifies every record, that none is missing, and the trees they are in.
+     * Verifies the checksum of every record, that no record is missing, and the b-trees.
      *
-     * @throws io.quorlite.sqlite.CorruptDatabaseException if the file is not sound
+     * @throws io.quorlite.sqlite.CorruptDatabaseException if a check fails
      */
     public static CopiedDatabase verify(Path file, Pace pace) throws IOException {
         return CopyCheck.verify(file, pace);

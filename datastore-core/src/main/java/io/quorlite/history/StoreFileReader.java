@@ -14,9 +14,8 @@ import java.sql.SQLException;
 import java.util.List;
 
 /**
- * Reads the clients' data in a store's file that nobody has open: a backup, or a member's copy. Each record is verified
- * as it is read. Its methods throw a {@link StorageException} where the file cannot be read, or is damaged. Not
- * thread-safe.
+ * Reads the data in a store file that no member has open, such as a backup or a snapshot. Each record is verified as it
+ * is read. Methods throw a {@link StorageException} if the file is unreadable or corrupt. Not thread-safe.
  */
 public final class StoreFileReader implements AutoCloseable {
     private final Connection connection;
@@ -28,7 +27,7 @@ public final class StoreFileReader implements AutoCloseable {
         this.meta = MetaTable.read(connection);
     }
 
-    /** Takes versions of keys. */
+    /** Receives the versions of keys, in revision order. */
     @FunctionalInterface
     public interface Visitor {
         void version(Revision revision, KeyValue kv) throws IOException;
@@ -52,7 +51,7 @@ public final class StoreFileReader implements AutoCloseable {
         return StorePosition.of(meta);
     }
 
-    /** All leases, by id. */
+    /** Returns all leases, sorted by id. */
     public List<Lease> leases() {
         try {
             return SqliteLeases.load(connection, new RecordSum());
@@ -61,7 +60,7 @@ public final class StoreFileReader implements AutoCloseable {
         }
     }
 
-    /** What it has of the cluster's records; of a backup users and roles alone. */
+    /** Returns the system records in the file. A backup has only those for users, roles and SQL databases. */
     public List<SystemRecord> records() {
         try {
             return SqliteRecords.load(connection, new RecordSum());
@@ -71,8 +70,8 @@ public final class StoreFileReader implements AutoCloseable {
     }
 
     /**
-     * Visits the whole history in its order, tombstones included; then it is known that no record is missing. At and below
-     * the compacted revision there may be versions that the compaction has yet to remove.
+     * Visits the whole history in revision order, including tombstones, and then verifies that no record is missing. At
+     * or below the compacted revision it may include superseded versions that have not been deleted yet.
      */
     public void history(Visitor visitor) throws IOException {
         RecordSum sum = new RecordSum();

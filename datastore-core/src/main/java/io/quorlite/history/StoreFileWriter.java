@@ -22,9 +22,8 @@ import java.util.TreeSet;
 import java.util.zip.CRC32C;
 
 /**
- * Writes a store's file with data that comes from elsewhere: first the leases, then the history in its order. What was
- * not finished is no store. Its methods throw a {@link StorageException} where the file cannot be written. Not
- * thread-safe.
+ * Creates a store file from imported data. Write the leases first, then the history in revision order. An unfinished
+ * file is not a valid store. Methods throw a {@link StorageException} if the file cannot be written. Not thread-safe.
  */
 public final class StoreFileWriter implements AutoCloseable {
     private final Connection connection;
@@ -34,7 +33,10 @@ public final class StoreFileWriter implements AutoCloseable {
     private final RecordSum sum = new RecordSum();
     private final TreeSet<Long> leases = new TreeSet<>();
 
-    /** Keys whose newest version hangs on a lease that there is not, each with that version's number. */
+    /**
+     * The keys whose newest version is attached to a lease that does not exist, each with that version's packed
+     * revision.
+     */
     private final SortedMap<Bytes, Long> loose = new TreeMap<>();
 
     private long last = -1;
@@ -48,7 +50,11 @@ public final class StoreFileWriter implements AutoCloseable {
         insertLease = SqliteLeases.prepareInsert(connection);
     }
 
-    /** @param file does not exist, or is empty */
+    /**
+     * Creates the store file.
+     *
+     * @param file must not exist, or must be empty
+     */
     public static StoreFileWriter open(Path file) {
         try {
             Connection connection = DatabaseCopies.create(file, Schema.TABLES);
@@ -102,10 +108,11 @@ public final class StoreFileWriter implements AutoCloseable {
     }
 
     /**
-     * Completes the data.
+     * Writes the meta row after all data has been added.
      *
-     * @param compactRevision -1 for never
-     * @return the hash of the history, as {@link SqliteStore#hash} has it if no compaction was under way
+     * @param compactRevision -1 if there was no compaction
+     * @return the hash of the history, which equals {@link SqliteStore#hash} unless the data includes superseded rows
+     *     of an unfinished compaction
      */
     public int finish(long revision, long compactRevision) {
         try {
@@ -120,9 +127,7 @@ public final class StoreFileWriter implements AutoCloseable {
         }
     }
 
-    /**
-     * A key cannot hang on a lease that there is not; it stays for good, as it did where it comes from.
-     */
+    /** Detaches keys from leases that do not exist. Such keys never expire, as was the case in the source store. */
     private void loosen() throws SQLException {
         RowReader rows = new RowReader(connection);
         try (PreparedStatement update =
@@ -156,7 +161,10 @@ public final class StoreFileWriter implements AutoCloseable {
         return (int) crc.getValue();
     }
 
-    /** Says what the file is, which makes it a backup; after this it is whole, and not synced. */
+    /**
+     * Adds the backup metadata, which makes the file a backup, and commits. The file is then complete but not yet
+     * synced.
+     */
     public void describe(Map<String, String> about) {
         try (Statement statement = connection.createStatement()) {
             StoreFile.describe(connection, about);

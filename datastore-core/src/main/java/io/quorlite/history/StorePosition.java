@@ -1,13 +1,13 @@
 package io.quorlite.history;
 
 /**
- * How far a store is, as one consistent set of numbers.
+ * A consistent reading of a store's revisions and log position.
  *
  * @param revision the newest complete main revision; 1 for an empty store
- * @param compactRevision the revision compacted to, -1 if never
- * @param appliedIndex the last log entry contained, 0 for none
+ * @param compactRevision the compacted revision, -1 if there was no compaction
+ * @param appliedIndex the last log entry that the store contains, 0 for none
  * @param stateHash the state machine's running hash at that entry
- * @param clusterId as set in the store, 0 if never
+ * @param clusterId the cluster id, 0 if it was never set
  */
 public record StorePosition(
         long revision, long compactRevision, long appliedIndex, long appliedTerm, long stateHash, long clusterId) {

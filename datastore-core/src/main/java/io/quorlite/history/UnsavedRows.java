@@ -5,8 +5,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows that batches wrote and whose transaction is still open: connections that read do not find them in the database.
- * The writer adds them, in order of their revisions; who reads has a {@link View}.
+ * The rows of committed batches whose SQLite transaction is still open, and which read connections therefore cannot see
+ * yet. The writer adds rows in revision order; readers use a {@link View}.
  */
 final class UnsavedRows {
     private static final int ROWS_AT_FIRST = 32;
@@ -25,7 +25,10 @@ final class UnsavedRows {
         count++;
     }
 
-    /** They are committed. Whoever still has a view of them keeps it: a query of his may have begun before. */
+    /**
+     * Forgets the rows after SQLite has committed them. Existing views keep their arrays, because their queries may
+     * have started before the commit.
+     */
     void clear() {
         if (count > 0) {
             revisions = new long[ROWS_AT_FIRST];
@@ -34,12 +37,14 @@ final class UnsavedRows {
         }
     }
 
-    /** To be published safely: what it shows was written before, and what is added later is behind its end. */
+    /**
+     * Returns a view of the current rows, which the caller must publish safely. Rows added later are outside the view.
+     */
     View view() {
         return count == 0 ? View.EMPTY : new View(revisions, rows, count);
     }
 
-    /** What was there at a moment. Never changes. */
+    /** An immutable view of the rows that were unsaved at one moment. */
     static final class View {
         static final View EMPTY = new View(new long[0], new KeyValue[0], 0);
 
@@ -53,12 +58,15 @@ final class UnsavedRows {
             this.count = count;
         }
 
-        /** These rows and those that {@code stored} finds in the database, whose queries begin after this was published. */
+        /**
+         * Combines these rows with those in the database. The queries of {@code stored} must start after this view was
+         * published.
+         */
         HistoryRows over(RowReader stored) {
             return count == 0 ? stored : new VisibleRows(this, stored);
         }
 
-        /** The packed revision of the first; beyond all revisions where there is none. */
+        /** Returns the packed revision of the first row, or {@link Long#MAX_VALUE} if the view is empty. */
         long first() {
             return count == 0 ? Long.MAX_VALUE : revisions[0];
         }
@@ -68,7 +76,7 @@ final class UnsavedRows {
             return at < 0 ? null : rows[at];
         }
 
-        /** As {@link HistoryRows#history}. */
+        /** Visits the unsaved rows from {@code from} to {@code to}, like {@link HistoryRows#history}. */
         void history(long from, long to, RowReader.HistoryVisitor visitor, Checksum checksum) {
             int found = Arrays.binarySearch(revisions, 0, count, from);
             for (int i = found < 0 ? -found - 1 : found; i < count && revisions[i] <= to; i++) {

@@ -6,8 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rows that are in the database, and behind them those that will be there soon. What was unsaved when the read began may be
- * in the database by now: it is the same there. Not thread-safe.
+ * The rows in the database, followed by the rows that are not yet saved. A row that is saved during the read is
+ * identical in both places. Not thread-safe.
  */
 final class VisibleRows implements HistoryRows {
     private final UnsavedRows.View unsaved;

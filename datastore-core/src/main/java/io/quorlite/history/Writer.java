@@ -10,23 +10,30 @@ import org.jspecify.annotations.Nullable;
 import org.sqlite.SQLiteConnection;
 
 /**
- * The writing transaction and the numbers that are saved with it. Belongs to the apply thread; only the size, and
- * whether there is something to save, are read by others.
+ * Manages the SQLite write transaction and the meta row that is saved with it. Used only by the apply thread, except
+ * for {@link #size} and {@link #isUnsaved}.
  *
- * <p>A transaction has one batch or several small ones. Each commit writes the last page of the history again, that of the
- * numbers, and often some more: where a batch is one small write that is ten times what is new.
+ * <p>A transaction holds one batch or several small ones. Combining them reduces write amplification: every commit
+ * rewrites the last history page, the meta page and often more, which is ten times the new data for a single small
+ * write.
  *
- * <p>A batch that failed stays open here: whatever would be written after it is refused, since nobody knows what of it
- * reached the disk. With it goes what was not committed before it. The log has all of that.
+ * <p>A failed batch stays open, so all later writes are rejected, because it is unknown what reached the disk. Earlier
+ * batches in the same transaction are lost with it; the Raft log still has them all.
  */
 final class Writer {
-    /** A transaction with so many bytes is full. The more it may have, the more memory it takes, and the longer its commit. */
+    /**
+     * The size at which a transaction is committed. A larger transaction would need more memory and take longer to
+     * commit.
+     */
     private static final long TRANSACTION_BYTES = 256 << 10;
 
-    /** What a record takes beside its key and value, about. */
+    /** The approximate size of a record, excluding its key and value. */
     private static final int RECORD_BYTES = 64;
 
-    /** Of pages: who appends seldom comes back to one. More would be full of old ones after some minutes. */
+    /**
+     * The size of SQLite's page cache. An appending writer rarely revisits a page, so a larger cache would only fill up
+     * with old pages.
+     */
     private static final int CACHE_KIB = 4 << 10;
 
     private final SQLiteConnection connection;
@@ -36,9 +43,9 @@ final class Writer {
     private final PreparedStatement rollback;
     private final PreparedStatement writeMeta;
     private final DatabasePages pages;
-    private @Nullable StorageException failure; // of a commit: nothing is written any more
-    private boolean open; // a batch
-    private boolean begun; // a transaction
+    private @Nullable StorageException failure; // set when a commit fails; no further writes are allowed
+    private boolean open; // whether a batch is open
+    private boolean begun; // whether an SQLite transaction is open
     private long transactionBytes;
     private volatile boolean unsaved;
 
@@ -57,7 +64,7 @@ final class Writer {
 
     Writer(SQLiteConnection connection, Meta meta) throws SQLException {
         this.connection = connection;
-        // Each statement would otherwise try a BEGIN and fail, as one is open: up to a twentieth of a put.
+        // In auto-commit mode the driver tries a BEGIN for each statement, which fails and costs up to 5% of a put.
         connection.getConnectionConfig().setAutoCommit(false);
         begin = connection.prepareStatement("BEGIN IMMEDIATE");
         commit = connection.prepareStatement("COMMIT");
@@ -87,7 +94,11 @@ final class Writer {
         return checksum;
     }
 
-    /** @throws StorageException also where a commit has failed before, on whichever thread: the same again */
+    /**
+     * Opens a batch, and a transaction if none is open.
+     *
+     * @throws StorageException if the transaction cannot begin, or if an earlier commit on any thread failed
+     */
     void begin() {
         if (failure != null) {
             throw failure;
@@ -113,27 +124,27 @@ final class Writer {
         }
     }
 
-    /** Whether the open batch should end with a commit. */
+    /** Returns whether the transaction is large enough to be committed at the end of the open batch. */
     boolean isFull() {
         return transactionBytes >= TRANSACTION_BYTES;
     }
 
-    /** Ends the batch; the next one goes on with its transaction. */
+    /** Ends the batch without committing. The next batch continues in the same transaction. */
     void leave() {
         requireOpen();
         open = false;
         unsaved = true;
     }
 
-    /** Whether batches ended that are not committed. Any thread. */
+    /** Returns whether any finished batch is not yet committed in SQLite. Any thread may call it. */
     boolean isUnsaved() {
         return unsaved;
     }
 
     /**
-     * Commits what was left. Between batches; after one that failed it does nothing.
+     * Commits the finished batches. Call it between batches; it does nothing after a failed batch.
      *
-     * @return whether there was anything
+     * @return whether there was anything to commit
      */
     boolean save() {
         if (open || !begun) {
@@ -144,12 +155,12 @@ final class Writer {
         return true;
     }
 
-    /** Nothing is committed from now on. */
+    /** Prevents any further commit. */
     void abandon() {
         open = true;
     }
 
-    /** Saves the numbers and commits. */
+    /** Writes the meta row and commits the transaction. */
     void commit() {
         requireOpen();
         try {
@@ -172,8 +183,8 @@ final class Writer {
     }
 
     /**
-     * Ends a transaction of one batch that turned out to be of no use: nothing went wrong in it, and no number here has
-     * changed.
+     * Rolls back a transaction that turned out to be unnecessary. It must consist of one batch that had no error and
+     * did not change the meta values.
      */
     void rollback() {
         requireOpen();
@@ -185,10 +196,10 @@ final class Writer {
         ended();
     }
 
-    /** Gives so many free pages back to the file system, within the transaction. */
+    /** Returns the given number of free pages to the file system, as part of the open transaction. */
     void giveBack(long pages) throws SQLException {
         try (Statement statement = connection.createStatement()) {
-            // By executeUpdate, which runs it to its end: stepped once, it would free one page.
+            // executeUpdate runs the pragma to completion; a single step would free only one page.
             statement.executeUpdate("PRAGMA incremental_vacuum(" + pages + ")");
         }
         shrunk();
@@ -241,43 +252,46 @@ final class Writer {
         sweptRevision = main;
     }
 
-    /** A record of about {@code bytes} was written. */
+    /** Accounts for an inserted record of about {@code bytes} bytes. */
     void added(long recordChecksum, int bytes) {
         records++;
         wrote(RECORD_BYTES + bytes);
         recordSum += recordChecksum;
     }
 
-    /** The transaction has so many bytes more. */
+    /** Adds {@code bytes} to the estimated size of the transaction. */
     void wrote(int bytes) {
         transactionBytes += bytes;
     }
 
-    /** A record was deleted. */
+    /** Accounts for a deleted record. */
     void removed(long recordChecksum) {
         records--;
         recordSum -= recordChecksum;
     }
 
     /**
-     * See {@link Store#contentHash}. Not mixed any further: a row that is wrong makes the same difference for good, so that
-     * looking often does not find two equal by chance.
+     * Implements {@link Store#contentHash}. The hash is deliberately linear: a wrong row shifts it by a constant, so
+     * repeated comparisons do not increase the chance of a false match.
      */
     long contentHash() {
         return sweptRevision < compactRevision ? 0 : 31 * (31 * recordSum + records) + revision;
     }
 
-    /** So many bytes of the database in use are not data. */
+    /** Sets the size of the staged backup, which is excluded from the in-use size. */
     void stagedBytes(long bytes) {
         stagedBytes = bytes;
     }
 
-    /** The transaction gives space back: whoever waits for that shall see it at once. */
+    /**
+     * Marks the transaction as freeing space, which makes it commit with this batch so that the smaller size is
+     * reported immediately.
+     */
     void shrunk() {
         transactionBytes = TRANSACTION_BYTES;
     }
 
-    /** As of the last commit. Any thread. */
+    /** Returns the database size as of the last commit. Any thread may call it. */
     DatabaseSize size() {
         return size;
     }

@@ -1,6 +1,6 @@
 /**
- * The key-value store on SQLite: the history table, the in-heap key index over it, leases and system records. Begin
- * with {@link io.quorlite.history.SqliteStore}; {@code DESIGN.md} beside this file says why it is as it is.
+ * The key-value store on SQLite: the history table, the in-heap key index over it, leases and system records. Start
+ * with {@link io.quorlite.history.SqliteStore}; {@code DESIGN.md} in this directory explains the design.
  *
  * <pre>
  *   apply thread                      any thread

@@ -9,14 +9,16 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members' hashes, as their leader knows them, side by side. Immutable. The rules are the package's.
+ * A comparison of the hashes that members have reported to the leader. The package description gives the rules.
+ * Immutable.
  *
- * @param leader its id
- * @param told what each has told, the leader among them; what was applied stays so
- * @param voters ids of all who vote, whether they have told anything or not
+ * @param leader the leader's member id
+ * @param told the reported hashes by member id, including the leader's; a report stays valid when the member applies
+ *     more entries
+ * @param voters the ids of all voters, whether or not they have reported
  */
 public record Comparison(long leader, SortedMap<Long, Hashes> told, Set<Long> voters) {
-    /** One against one says nothing, also where one is all who vote. */
+    /** At least two witnesses are required: one member against another proves nothing, even if it is the only voter. */
     private static final int WITNESSES_MIN = 2;
 
     public Comparison {
@@ -24,7 +26,7 @@ public record Comparison(long leader, SortedMap<Long, Hashes> told, Set<Long> vo
         voters = Set.copyOf(voters);
     }
 
-    /** On the leader's data. */
+    /** Returns the verdict on the leader's data. */
     public Verdict verdict() {
         if (!different().isEmpty() || outvoted().containsKey(leader)) {
             return Verdict.DIFFERENT;
@@ -52,8 +54,8 @@ public record Comparison(long leader, SortedMap<Long, Hashes> told, Set<Long> vo
     }
 
     /**
-     * Who is wrong for certain, with the first place in the log where that is known: a majority of the voters has something
-     * else there, and all of these are {@link #witnesses}.
+     * Returns the members that are proven to have diverged, each with the first log index at which that is known. The
+     * proof is a majority of voters that are {@link #witnesses} and have another hash at that index.
      */
     public SortedMap<Long, Long> outvoted() {
         SortedMap<Long, Long> outvoted = new TreeMap<>();
@@ -67,8 +69,9 @@ public record Comparison(long leader, SortedMap<Long, Hashes> told, Set<Long> vo
     }
 
     /**
-     * How many voters have the same as {@code data} up to {@code place} at least, and did not get it from one another since
-     * all voters and {@code member} had the same as a whole.
+     * Counts the witnesses against {@code member} that agree with {@code data} at least up to the log index
+     * {@code place}. A witness is a voter that has applied the log independently since a content comparison that
+     * included all voters and {@code member}.
      */
     private long witnesses(long member, @Nullable Hashes data, long place) {
         return voters.stream()
@@ -80,9 +83,9 @@ public record Comparison(long leader, SortedMap<Long, Hashes> told, Set<Long> vo
     }
 
     /**
-     * Who has applied something else than another, where nobody can say for certain which of them is wrong, with the first
-     * place in the log where that is known: of two that differ the one that fewer voters agree with, or else the one that does
-     * not lead. That is for people to look at, and proves nothing.
+     * Returns the members that differ from another member without proof of which one is wrong, each with the first log
+     * index at which the difference is known. Of two such members it lists the one that fewer voters agree with; in a
+     * tie it lists each that is not the leader. The result is a hint for operators, not a proof.
      */
     public SortedMap<Long, Long> different() {
         SortedMap<Long, Hashes> undecided = new TreeMap<>(told);
@@ -104,8 +107,8 @@ public record Comparison(long leader, SortedMap<Long, Hashes> told, Set<Long> vo
     }
 
     /**
-     * Whether a difference at {@code place} is over: nobody is left of whom it is not known who is wrong, and the leader has
-     * the same beyond that as all voters, or as enough to outvote anybody.
+     * Returns whether a divergence at the log index {@code place} is resolved: no undecided difference remains, and at
+     * or after that index the leader agrees with all voters or with a majority of witnesses.
      */
     public boolean isSettledBeyond(long place) {
         return different().isEmpty()
@@ -113,8 +116,9 @@ public record Comparison(long leader, SortedMap<Long, Hashes> told, Set<Long> vo
     }
 
     /**
-     * Who stores the same, all of it, at one place, every voter among them; nobody where there is no such place. Of several it is
-     * the one with most members: a learner that lags, or went wrong since, had the same further back.
+     * Returns the largest set of members, including all voters, whose content hashes match at one log index, or an
+     * empty set if there is no such index. Older indexes are considered too, because a lagging or since diverged
+     * learner may match there.
      */
     public Set<Long> same() {
         Set<Long> most = Set.of();
@@ -133,12 +137,17 @@ public record Comparison(long leader, SortedMap<Long, Hashes> told, Set<Long> vo
         return most;
     }
 
-    /** Whether a majority of the voters has the same as {@code member} up to {@code place} at least. */
+    /**
+     * Returns whether a majority of the voters agrees with {@code member} at least up to the log index {@code place}.
+     */
     public boolean isMajorityWith(long member, long place) {
         return isMajority(alike(member, place));
     }
 
-    /** How many voters have the same as {@code member} up to {@code place} at least, itself among them. */
+    /**
+     * Counts the voters that agree with {@code member} at least up to the log index {@code place}, including the member
+     * itself.
+     */
     public long alike(long member, long place) {
         Hashes own = told.get(member);
         return own == null

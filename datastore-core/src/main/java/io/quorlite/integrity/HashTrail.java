@@ -5,20 +5,23 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The hashes at some of the places in the log that a member has come through: many close behind it, ever fewer
- * further back. So two members find a place that both know, however far one lags. Thread-safe; of a fixed size.
+ * A member's hashes at a sample of its applied log indexes: dense for recent entries and increasingly sparse for older
+ * ones. Two members therefore find a common index even if one lags far behind. Thread-safe, with a fixed size.
  *
- * <p>What is found out about a member's data takes a moment, and another database may have come meanwhile. So whoever asks
- * notes {@link #life} before, and what is said of a former life changes nothing.
+ * <p>The database may be replaced while a comparison is in flight. Callers therefore read the generation,
+ * {@link #life}, before they start, and results for an earlier generation are ignored.
  */
 public final class HashTrail {
-    /** Instead of a hash of the content: it cannot be compared at that place. */
+    /** The content hash for an index at which the content cannot be compared. */
     public static final long NO_CONTENT = 0;
 
-    /** How many places of each distance are kept. */
+    /** The number of log indexes kept per level. */
     private static final int PLACES = 32;
 
-    /** Each level's places are {@link #PLACES} times as far apart as those of the one before; the last reaches back 33 million. */
+    /**
+     * The number of levels. Each level's indexes are {@link #PLACES} times as far apart as the previous level's; the
+     * last level reaches back 33 million entries.
+     */
     private static final int LEVELS = 5;
 
     private final long[][] indexes = new long[LEVELS][PLACES];
@@ -29,10 +32,10 @@ public final class HashTrail {
     private long life;
 
     /**
-     * The entry at {@code index} was applied.
+     * Records the hashes after the entry at {@code index} was applied.
      *
-     * @param hash of all that was ever applied
-     * @param content a hash of all that is stored now, or {@link #NO_CONTENT}
+     * @param hash the running hash of all applied entries
+     * @param content the hash of the stored content, or {@link #NO_CONTENT}
      */
     public synchronized void add(long index, long hash, long content) {
         long place = index;
@@ -48,7 +51,10 @@ public final class HashTrail {
         }
     }
 
-    /** The data is another's from now on, who had come to {@code index}, or was opened there: nobody knows what became of it. */
+    /**
+     * Starts a new generation at {@code index}, after the database was replaced or reopened. All earlier hashes and
+     * comparisons are discarded, because the data may have changed.
+     */
     public synchronized void restart(long index, long hash) {
         for (long[] level : indexes) {
             Arrays.fill(level, 0);
@@ -59,14 +65,14 @@ public final class HashTrail {
         add(index, hash, NO_CONTENT);
     }
 
-    /** Changes whenever the data becomes another's. */
+    /** Returns the generation, which changes whenever the database is replaced or reopened. */
     public synchronized long life() {
         return life;
     }
 
     /**
-     * These members all had the same as a whole, this one among them, in the life that is named. Where the same is known of more,
-     * that stays: it is as true as before, and one of them may have gone wrong since.
+     * Records that {@code members}, which include this member, had equal content in generation {@code inLife}. A
+     * recorded superset is kept: it is still true, and a member that is now missing may have diverged since.
      */
     public synchronized void compared(long inLife, Set<Long> members) {
         if (inLife == life && !comparedWith.containsAll(members)) {
@@ -75,8 +81,8 @@ public final class HashTrail {
     }
 
     /**
-     * The data of the life that is named is wrong: nothing is told of it any more, so that nobody is compared with it.
-     * Returns false where that was known, or the data is another's by now.
+     * Marks the data of generation {@code inLife} as diverged. Its hashes are no longer reported, so that no member is
+     * compared with it. Returns false if it was already marked or the generation is no longer current.
      */
     public synchronized boolean silence(long inLife) {
         boolean news = inLife == life && !silent;
@@ -84,7 +90,7 @@ public final class HashTrail {
         return news;
     }
 
-    /** Whether the data of now is known to be wrong. */
+    /** Returns whether the current data is known to have diverged. */
     public synchronized boolean isSilent() {
         return silent;
     }

@@ -9,12 +9,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What a member tells of its data.
+ * The hashes that a member reports about its data.
  *
- * @param byIndex its running hash after some entries of the log, by their indexes
- * @param contents a hash of all that is stored after some of these entries, where it can be compared
- * @param comparedWith who once had the same as a whole, this member among them. Since then it has applied everything
- *     itself; empty where that cannot be said
+ * @param byIndex its running hash after some log entries, by log index
+ * @param contents its content hash after those of these entries at which the content is comparable
+ * @param comparedWith the members, including this one, that once had equal content, provided that this member has
+ *     applied every entry itself since then; otherwise empty
  */
 public record Hashes(NavigableMap<Long, Long> byIndex, NavigableMap<Long, Long> contents, Set<Long> comparedWith) {
     private static final int BYTES = 3 * Long.BYTES;
@@ -26,8 +26,8 @@ public record Hashes(NavigableMap<Long, Long> byIndex, NavigableMap<Long, Long> 
     }
 
     /**
-     * Up to where two members have the same for certain, -1 where they know no common place, or differ. Each hash contains
-     * all before it: the last place that both know says everything.
+     * Returns the log index up to which both members are known to agree, or -1 if they differ or have no index in
+     * common. A running hash covers all earlier entries, so the last common index decides.
      */
     long equalUpTo(Hashes other) {
         for (Map.Entry<Long, Long> own : byIndex.descendingMap().entrySet()) {
@@ -39,7 +39,7 @@ public record Hashes(NavigableMap<Long, Long> byIndex, NavigableMap<Long, Long> 
         return -1;
     }
 
-    /** The first place at which two members are known to differ, -1 for none. */
+    /** Returns the first log index at which the two members are known to differ, or -1 if there is none. */
     long differentFrom(Hashes other) {
         for (Map.Entry<Long, Long> own : byIndex.entrySet()) {
             Long theirs = other.byIndex.get(own.getKey());
@@ -50,7 +50,9 @@ public record Hashes(NavigableMap<Long, Long> byIndex, NavigableMap<Long, Long> 
         return -1;
     }
 
-    /** Whether two members are known to store the same, all of it, after the entry at {@code place}. */
+    /**
+     * Returns whether both members are known to have equal running and content hashes at the log index {@code place}.
+     */
     boolean isWholeAt(long place, Hashes other) {
         Long hash = byIndex.get(place);
         Long content = contents.get(place);
@@ -60,13 +62,13 @@ public record Hashes(NavigableMap<Long, Long> byIndex, NavigableMap<Long, Long> 
                 && content.equals(other.contents.get(place));
     }
 
-    /** How long {@link #encode} makes it. */
+    /** Returns the number of bytes that {@link #encode} writes. */
     public int length() {
         return 1 + comparedWith.size() * Long.BYTES + byIndex.size() * BYTES;
     }
 
     /**
-     * Numbers are big-endian.
+     * Writes the hashes to {@code target}. Numbers are big-endian, and the sizes below are in bytes.
      *
      * <pre>
      * compared with: count:1 | count x member id:8
@@ -80,7 +82,11 @@ public record Hashes(NavigableMap<Long, Long> byIndex, NavigableMap<Long, Long> 
                 target.putLong(index).putLong(hash).putLong(contents.getOrDefault(index, HashTrail.NO_CONTENT)));
     }
 
-    /** @throws IllegalArgumentException if it is cut off */
+    /**
+     * Decodes the output of {@link #encode}.
+     *
+     * @throws IllegalArgumentException if the input is truncated
+     */
     public static Hashes decode(ByteBuffer source) {
         int members = source.hasRemaining() ? Byte.toUnsignedInt(source.get()) : 0;
         int rest = source.remaining() - members * Long.BYTES;

@@ -3,27 +3,29 @@ package io.quorlite.integrity;
 import java.util.Collection;
 
 /**
- * Whose results count where members got different ones by the same statements on what should be the same rows: those of most
- * voters. Where there are none that most have, those count that a client was told. Pure.
+ * Decides whose results count if members got different results for the same SQL statements. The results of a majority
+ * of voters win. Without a majority the leader's results win, because the client received those. Does no I/O.
  */
 public final class ResultVote {
     private ResultVote() {}
 
-    /** What a member does that got something else than the leader. */
+    /** The decision for a member whose results differ from the leader's. */
     public enum Verdict {
-        /** Not enough have said what they got. */
+        /** Too few voters have reported their results. */
         OPEN,
-        /** Most got what the leader got, or nobody knows better: it takes a copy. */
+        /** A majority agrees with the leader, or no majority exists. The member installs the leader's snapshot. */
         LEADERS,
-        /** Most got the same as this member: it goes on. */
+        /** A majority agrees with this member, which continues. */
         OWN
     }
 
     /**
-     * @param own the hash of this member's results; 0 where it had none
-     * @param leaders that of the leader's
-     * @param told what voters got, as far as they have said; with this member's, if it is one
-     * @param voters how many there are
+     * Returns the decision for this member.
+     *
+     * @param own the hash of this member's results; 0 if it has none
+     * @param leaders the hash of the leader's results
+     * @param told the result hashes that voters have reported so far, including this member's if it is a voter
+     * @param voters the total number of voters
      */
     public static Verdict of(long own, long leaders, Collection<Long> told, int voters) {
         if (own != 0 && isMajority(own, told, voters)) {
@@ -32,7 +34,7 @@ public final class ResultVote {
         return isMajority(leaders, told, voters) || told.size() >= voters ? Verdict.LEADERS : Verdict.OPEN;
     }
 
-    /** Whether most voters got something that is not the leader's, and all of them the same. */
+    /** Returns whether a majority of the voters agrees on a result hash other than the leader's. */
     public static boolean isOutvoted(long leaders, Collection<Long> told, int voters) {
         return told.stream().anyMatch(hash -> hash != leaders && hash != 0 && isMajority(hash, told, voters));
     }

@@ -1,13 +1,16 @@
 package io.quorlite.integrity;
 
-/** What a comparison of the members' hashes says of their leader's data. The order is part of what members tell each other. */
+/**
+ * The result of comparing the members' hashes, with respect to the leader's data. Members exchange the ordinals, so the
+ * order must not change.
+ */
 public enum Verdict {
-    /** No majority is known to have the same, and nobody to differ. */
+    /** No majority is known to agree with the leader, and there is no undecided difference. */
     UNKNOWN,
 
     /** A quorum has the same data, or all other voters are corrupt; and every member that differs is known to have diverged. */
     SOUND,
 
-    /** Members have applied different things, and it is not known for certain who is right; or it is known, and not the leader. */
+    /** Members have diverged, and either it is not proven which one is right or the leader is proven wrong. */
     DIFFERENT
 }

@@ -1,42 +1,47 @@
 /**
- * Whether members have the same data, and who is wrong if not. Pure.
+ * Detects whether members' data has diverged, and which member is wrong. Does no I/O.
  *
- * <p>Each member has a running hash of all that it has applied, and tells its leader what that was at some places in the
- * log. Equal hashes prove that two members did the same. They do not prove that all they store is the same: a wrong row shows
- * only when it is used. So a member may be sent a database with a row that is wrong, long before any hash differs, and then it
- * agrees with the sender, right or wrong. A majority alone proves nothing.
+ * <p>Each member keeps a <em>running hash</em> of everything that it has applied, and reports its values at some log
+ * indexes to the leader. Equal running hashes prove that two members applied the same changes. They do not prove that
+ * the stored data is equal, because a wrong row affects the hash only when it is used. A member can therefore install a
+ * snapshot with a wrong row long before any hash differs, and it then agrees with the sender whether or not the sender
+ * is right. So a majority alone proves nothing.
  *
- * <h2>Whose word counts</h2>
+ * <h2>Witnesses</h2>
  *
- * <p>There is a second hash, of all that is stored. Where <b>all voters</b> have the same one at one place in the log, nothing
- * wrong was hidden there, or it is everybody's: copies that were made before do not matter any more. Each member notes who
- * had the same, learners too, and keeps the note with most members in it. It forgets that when its database is replaced, or opened again, as nobody knows what became of it meanwhile.
+ * <p>Each member also has a <em>content hash</em> of everything that it stores. If <b>all voters</b> have the same
+ * content hash at one log index, then either no member had a hidden error there or all had the same one, and earlier
+ * snapshots no longer matter. Each member records the set of members that matched, including learners, and keeps the
+ * largest such set. It discards the set when its database is replaced or reopened, because the data may have changed in
+ * the meantime.
  *
- * <p>A voter is a witness against a member if it has such a note, with that member and all of today's voters in it. So
- * witnesses went their own ways from the same data on; one fault cannot make two of them wrong.
+ * <p>A voter is a <em>witness</em> against a member if its set contains that member and all current voters. Witnesses
+ * started from equal data and applied the log independently, so a single fault cannot make two of them wrong.
  *
- * <h2>What follows</h2>
+ * <h2>Outcomes</h2>
  *
  * <ul>
- *   <li>A majority of the voters, two at least, all of them witnesses, has the same, and a member has something else: that member is
- *       wrong. It stops to serve, and is given the others' data; a leader hands over first. It tells no hashes until then, so
- *       that nobody is compared with it, and remembers it over a restart.
- *   <li>Members differ, and there is no such majority: an only voter and its learner; two voters; two against two; one that was sent its data, or opened
- *       it, and was not compared as a whole since. Then nobody's data is replaced. An alarm says it, nothing is changed, and a
- *       person decides.
+ *   <li>If a majority of the voters (at least two) are witnesses and agree, a member that differs from them has
+ *       diverged. It stops serving and installs a snapshot; a leader transfers leadership first. Until then it reports
+ *       no hashes, so that no member is compared with it, and it remembers this state across restarts.
+ *   <li>If members differ and there is no such majority, no data is replaced. An alarm is raised, writes are rejected,
+ *       and an operator decides. Examples are a single voter and its learner, two voters, two against two, and a member
+ *       that has had no content comparison since it installed a snapshot or opened its database.
  * </ul>
  *
- * <h2>Why that holds</h2>
+ * <h2>Special cases</h2>
  *
  * <ul>
- *   <li>One that lags is compared at a place that both know; what it has not applied yet says nothing.
- *   <li>What a member has told stays true of the data that it had then. So a leader that was deposed, or an answer that
- *       comes late, is not wrong about the past; and who has other data by now does not heed it.
- *   <li>A new leader knows nothing of the others until they tell it, and judges nobody before.
- *   <li>Whoever joins was in nobody's comparison. It is no witness, and there is none against it, until all are compared.
- *   <li>A backup that is loaded replaces everybody's data at once: all begin anew.
- *   <li>SQL databases are not in it. Members compare what each transaction did there, one by one.
- *   <li>Members of version 0.1 tell nothing. With one of them in the cluster, nothing is compared.
+ *   <li>A lagging member is compared at an index that both members know. Entries that it has not applied are not
+ *       considered.
+ *   <li>A report stays true of the data that the member had at the time. A verdict from a deposed leader or a late
+ *       response is therefore still correct for that data, and a member whose data has since been replaced ignores it.
+ *   <li>A new leader judges no member until that member has reported its hashes.
+ *   <li>A joining member is in no recorded set. It is not a witness, and there is no witness against it, until all
+ *       members have been compared again.
+ *   <li>A restore replaces the data of all members at once, so all of them start over.
+ *   <li>SQL databases are not covered. Members compare the results of each SQL transaction instead.
+ *   <li>Members of version 0.1 report no hashes. While the cluster has such a member, nothing is compared.
  * </ul>
  */
 @NullMarked

@@ -1,9 +1,10 @@
 package io.quorlite.lease;
 
 /**
- * A granted lease, as every replica knows it.
+ * The replicated state of a granted lease.
  *
- * @param ttlSeconds as granted, after the minimum was applied
- * @param remainingSeconds as last checkpointed by a leader; 0 where never, which means the whole {@code ttlSeconds}
+ * @param ttlSeconds the granted time to live, after the minimum was applied
+ * @param remainingSeconds the remaining time that a leader last checkpointed; 0 if there is no checkpoint, which means
+ *     the full {@code ttlSeconds}
  */
 public record Lease(long id, long ttlSeconds, long remainingSeconds) {}

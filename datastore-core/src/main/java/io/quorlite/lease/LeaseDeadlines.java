@@ -9,42 +9,50 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When leases end. Kept by the leader alone and lost with its leadership: what it finds expired is only proposed for
- * revocation, so no clock decides on any replica. After etcd's lessor ({@code lease/lessor.go}); a lease may live
- * longer than granted, never shorter.
+ * Tracks when leases expire. Only the leader keeps these deadlines, and it discards them when it steps down. An expired
+ * lease is merely proposed for revocation, so no replica depends on a clock. Modelled on etcd's lessor
+ * ({@code lease/lessor.go}): a lease may live longer than its TTL, but never shorter.
  *
- * <p>All times are milliseconds of one monotonic clock of the caller's, given with each call. A caller reads it before
- * it has the lock, and another may come between: a time that lies before one that was acted on already counts as that
- * one. So a lease that was found expired is expired for whoever comes after, and no renewal moves a deadline back.
+ * <p>All times are milliseconds of a monotonic clock that the caller passes in. Callers read the clock before they take
+ * the lock, so times can arrive out of order; an earlier time is treated as the latest one seen. An expired lease
+ * therefore stays expired, and a renewal never moves a deadline earlier.
  *
- * <p>Thread-safe by its own lock; no method blocks or calls out.
+ * <p>Thread-safe. No method blocks or invokes callbacks.
  */
 public final class LeaseDeadlines {
-    /** What {@link #renew} says of a lease that is unknown. */
+    /** The result of {@link #renew} for an unknown lease. */
     public static final long UNKNOWN = 0;
 
-    /** What {@link #renew} says of a lease that has expired: it will be revoked, and the answer is due after that. */
+    /**
+     * The result of {@link #renew} for an expired lease. The caller should respond after the lease has been revoked.
+     */
     public static final long EXPIRED = -1;
 
-    /** What {@link #renew} and {@link #remainingSeconds} say while this member does not lead. */
+    /** The result of {@link #renew} and {@link #remainingSeconds} while this member is not the leader. */
     public static final long NOT_LEADING = -2;
 
-    /** What {@link #renew} says where a shorter remaining time is recorded, which must be taken back first. */
+    /**
+     * The result of {@link #renew} if a shorter remaining time is checkpointed. The caller must reset that checkpoint
+     * first.
+     */
     public static final long CHECKPOINTED = -3;
 
     /**
-     * What {@link #renew} says while a shorter remaining time is on its way into the log: to
-     * be tried again, which is soon.
+     * The result of {@link #renew} while a checkpoint of the lease is about to be proposed. The caller should retry
+     * shortly.
      */
     public static final long CHECKPOINTING = -4;
 
-    /** An expired lease is shown again after this time: the proposal to revoke it may have been lost. */
+    /** The delay after which an expired lease is reported again, in case the proposal to revoke it was lost. */
     private static final long RETRY_MILLIS = 3_000;
 
-    /** How often a long lease's remaining time is recorded, and from which length on. */
+    /** The interval between checkpoints of a lease's remaining time. Only leases with a longer TTL are checkpointed. */
     private static final long CHECKPOINT_INTERVAL_MILLIS = 5 * 60 * 1_000;
 
-    /** Pile-ups after a promotion are spread so that they leave a quarter of etcd's 1,000 revocations a second free. */
+    /**
+     * The rate to which expiries are spread after an election. It leaves a quarter of etcd's 1,000 revocations per
+     * second free.
+     */
     private static final int EXPIRIES_PER_SECOND_MAX = 750;
 
     private static final Comparator<Deadline> BY_ATTENTION =
@@ -56,11 +64,12 @@ public final class LeaseDeadlines {
     private final TreeSet<Deadline> byAttention = new TreeSet<>(BY_ATTENTION);
     private final TreeSet<Deadline> byCheckpoint = new TreeSet<>(BY_CHECKPOINT);
     private boolean leading;
-    private long latestMillis = Long.MIN_VALUE; // of all times given so far
+    private long latestMillis = Long.MIN_VALUE; // the latest time passed in so far
 
     /**
-     * This member leads now: every lease starts again at its checkpointed or whole time, and {@code extendMillis} on
-     * top, in which clients may have been unable to renew.
+     * Starts tracking {@code leases} when this member becomes the leader. Each lease gets its checkpointed remaining
+     * time or else its full TTL, plus {@code extendMillis} for the period in which clients may have been unable to
+     * renew.
      */
     public synchronized void promote(Collection<Lease> leases, long givenMillis, long extendMillis) {
         long nowMillis = latest(givenMillis);
@@ -73,13 +82,13 @@ public final class LeaseDeadlines {
         spread();
     }
 
-    /** This member leads no more: it knows nothing of any deadline. */
+    /** Discards all deadlines when this member stops being the leader. */
     public synchronized void demote() {
         clear();
         leading = false;
     }
 
-    /** A grant was applied. Nothing happens while this member does not lead. */
+    /** Starts the deadline of a newly granted lease. Does nothing unless this member is the leader. */
     public synchronized void granted(Lease lease, long givenMillis) {
         long nowMillis = latest(givenMillis);
         if (leading) {
@@ -88,33 +97,33 @@ public final class LeaseDeadlines {
         }
     }
 
-    /** A revocation was applied. */
+    /** Removes the deadline of a revoked lease. */
     public synchronized void revoked(long leaseId) {
         forget(deadlines.get(leaseId));
     }
 
     /**
-     * Starts a lease's time afresh, unless a shorter remaining time was recorded or is being recorded, by which the
-     * next leader would cut the renewed lease short. Then the caller proposes a checkpoint with 0 and, when that is
-     * applied, calls {@link #renewAfterReset}.
+     * Renews a lease for its full TTL, unless a shorter remaining time is or is being checkpointed, which would make
+     * the next leader expire the renewed lease early. On {@link #CHECKPOINTED} the caller proposes a checkpoint of 0
+     * and calls {@link #renewAfterReset} after it is applied.
      *
-     * @return the whole time to live in seconds, or {@link #UNKNOWN}, {@link #EXPIRED}, {@link #NOT_LEADING},
-     *     {@link #CHECKPOINTED}, {@link #CHECKPOINTING}
+     * @return the full TTL in seconds, or {@link #UNKNOWN}, {@link #EXPIRED}, {@link #NOT_LEADING},
+     *     {@link #CHECKPOINTED} or {@link #CHECKPOINTING}
      */
     public synchronized long renew(long leaseId, long givenMillis) {
         long nowMillis = latest(givenMillis);
         Deadline deadline = deadlines.get(leaseId);
         if (deadline != null && deadline.recorded && !deadline.recording && deadline.expiryMillis > nowMillis) {
-            byCheckpoint.remove(deadline); // nothing may be recorded between the reset and the renewal
+            byCheckpoint.remove(deadline); // no new checkpoint between the reset and the renewal
             return CHECKPOINTED;
         }
         return restart(deadline, nowMillis);
     }
 
     /**
-     * Starts a lease's time afresh after a checkpoint with 0 was applied.
+     * Renews a lease for its full TTL after a checkpoint of 0 was applied.
      *
-     * @return the whole time to live in seconds, or {@link #UNKNOWN}, {@link #EXPIRED}, {@link #NOT_LEADING},
+     * @return the full TTL in seconds, or {@link #UNKNOWN}, {@link #EXPIRED}, {@link #NOT_LEADING} or
      *     {@link #CHECKPOINTING}
      */
     public synchronized long renewAfterReset(long leaseId, long givenMillis) {
@@ -133,7 +142,7 @@ public final class LeaseDeadlines {
             return EXPIRED;
         }
         if (deadline.recording) {
-            return CHECKPOINTING; // what is proposed now to take it back might come into the log before it
+            return CHECKPOINTING; // a reset proposed now could reach the log before the checkpoint
         }
         if (deadline.recorded) {
             deadline.recorded = false;
@@ -145,8 +154,8 @@ public final class LeaseDeadlines {
     }
 
     /**
-     * Whole seconds left, at least 0; {@link #EXPIRED} where there is no such lease,
-     * {@link #NOT_LEADING} where not known.
+     * Returns a lease's remaining time in whole seconds (at least 0), {@link #EXPIRED} if there is no such lease, or
+     * {@link #NOT_LEADING}.
      */
     public synchronized long remainingSeconds(long leaseId, long givenMillis) {
         long nowMillis = latest(givenMillis);
@@ -158,8 +167,8 @@ public final class LeaseDeadlines {
     }
 
     /**
-     * Leases to be revoked now, at most {@code limit}, those that expired first in front. Each is shown again a few
-     * seconds later if it is still there.
+     * Returns the ids of up to {@code limit} leases that are due for revocation, earliest first. A lease is returned
+     * again a few seconds later if it still exists.
      */
     public synchronized List<Long> expired(long givenMillis, int limit) {
         long nowMillis = latest(givenMillis);
@@ -173,9 +182,9 @@ public final class LeaseDeadlines {
     }
 
     /**
-     * Leases whose remaining time is to be recorded now, at most {@code limit}, with {@link Lease#remainingSeconds()}
-     * as it is. Each comes again after an interval. The caller says by {@link #checkpointsProposed} when they are
-     * proposed; until then they are not renewed.
+     * Returns up to {@code limit} leases that are due for a checkpoint, each with its current
+     * {@link Lease#remainingSeconds()}, and schedules their next checkpoint. They cannot be renewed until the caller
+     * calls {@link #checkpointsProposed}.
      */
     public synchronized List<Lease> dueCheckpoints(long givenMillis, int limit) {
         long nowMillis = latest(givenMillis);
@@ -183,7 +192,7 @@ public final class LeaseDeadlines {
         while (due.size() < limit && !byCheckpoint.isEmpty() && byCheckpoint.first().checkpointMillis <= nowMillis) {
             Deadline deadline = byCheckpoint.first();
             byCheckpoint.remove(deadline);
-            // Rounded up: what is recorded must not be less than what is left.
+            // Round up: the checkpoint must not be less than the actual remaining time.
             long remainingSeconds = (deadline.expiryMillis - nowMillis + 999) / 1_000;
             if (remainingSeconds > 0 && remainingSeconds < deadline.ttlSeconds) {
                 deadline.recorded = true;
@@ -196,8 +205,8 @@ public final class LeaseDeadlines {
     }
 
     /**
-     * What {@link #dueCheckpoints} gave was proposed, or will not be: whatever is proposed
-     * from now on follows it in the log.
+     * Reports that the checkpoints from {@link #dueCheckpoints} were proposed or abandoned, so any later proposal
+     * follows them in the log. The leases can then be renewed again.
      */
     public synchronized void checkpointsProposed(Collection<Lease> due) {
         for (Lease lease : due) {
@@ -244,7 +253,10 @@ public final class LeaseDeadlines {
         lookAgainAt(deadline, expiryMillis);
     }
 
-    /** A sorted set finds an element by what it is sorted by: out first, then change, then in. */
+    /**
+     * Sets the time at which a lease is next checked for expiry. That time is the set's sort key, so the element is
+     * removed before the change and added again after it.
+     */
     private void lookAgainAt(Deadline deadline, long attentionMillis) {
         byAttention.remove(deadline);
         deadline.attentionMillis = attentionMillis;
@@ -258,7 +270,7 @@ public final class LeaseDeadlines {
         }
     }
 
-    /** Moves expiries back where too many fall into one second; the order stays. */
+    /** Postpones expiries if too many fall into one second, and preserves their order. */
     private void spread() {
         long windowMillis = Long.MIN_VALUE;
         int inWindow = 0;
@@ -277,7 +289,10 @@ public final class LeaseDeadlines {
         }
     }
 
-    /** One lease's times. The sets are sorted by what changes here; see {@link #lookAgainAt}. */
+    /**
+     * The deadlines of one lease. Some fields are sort keys of the sets; see {@link #lookAgainAt} for how to change
+     * them.
+     */
     private static final class Deadline {
         private final long id;
         private final long ttlSeconds;
@@ -285,10 +300,10 @@ public final class LeaseDeadlines {
         private long attentionMillis;
         private long checkpointMillis;
 
-        /** Whether the replicated table may hold a shorter time than the whole one. */
+        /** Whether the replicated table may hold a checkpoint that is shorter than the full TTL. */
         private boolean recorded;
 
-        /** Whether that shorter time may not have been proposed yet. */
+        /** Whether a checkpoint has been handed to the caller but may not have been proposed yet. */
         private boolean recording;
 
         Deadline(long id, long ttlSeconds, long expiryMillis) {

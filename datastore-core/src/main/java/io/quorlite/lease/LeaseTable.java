@@ -9,10 +9,10 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leases granted and the keys that hang on them, the same on every replica at the same applied index. It knows no
- * time; see {@link LeaseDeadlines}.
+ * The granted leases and their attached keys, which are the same on every replica at the same applied index. It does
+ * not track time; see {@link LeaseDeadlines}.
  *
- * <p>Thread-safe: the writer changes it, any thread may ask. What is returned are copies.
+ * <p>Thread-safe: the apply thread changes it, and any thread may read. Returned collections are copies.
  */
 public final class LeaseTable implements LeaseAttachments {
     /** The longest time to live that etcd grants. */
@@ -21,14 +21,14 @@ public final class LeaseTable implements LeaseAttachments {
     private final TreeMap<Long, Granted> granted = new TreeMap<>();
     private final TreeMap<Bytes, Granted> leaseByKey = new TreeMap<>();
 
-    /** Adds a lease; the caller has made sure that there is none with its id. */
+    /** Adds a lease. The caller must have checked that its id is unused. */
     public synchronized void grant(Lease lease) {
         if (granted.putIfAbsent(lease.id(), new Granted(lease)) != null) {
             throw new IllegalStateException("lease " + lease.id() + " is granted already");
         }
     }
 
-    /** Removes a lease and takes its keys off it; the keys themselves are the caller's affair. */
+    /** Removes a lease and detaches its keys. Deleting the keys is up to the caller. */
     public synchronized void remove(long leaseId) {
         Granted gone = granted.remove(leaseId);
         if (gone != null) {
@@ -36,7 +36,7 @@ public final class LeaseTable implements LeaseAttachments {
         }
     }
 
-    /** Replaces the remaining time of a lease; returns the lease as it is now, or null where there is none. */
+    /** Sets the remaining time of a lease. Returns the updated lease, or null if there is no such lease. */
     public synchronized @Nullable Lease checkpoint(long leaseId, long remainingSeconds) {
         Granted entry = granted.get(leaseId);
         if (entry == null) {
@@ -60,20 +60,20 @@ public final class LeaseTable implements LeaseAttachments {
         return leaseByKey.size();
     }
 
-    /** All leases, by id. */
+    /** Returns all leases, sorted by id. */
     public synchronized List<Lease> all() {
         List<Lease> leases = new ArrayList<>(granted.size());
         granted.values().forEach(entry -> leases.add(entry.lease));
         return leases;
     }
 
-    /** The keys that hang on a lease, in order; none where there is no such lease. */
+    /** Returns the keys attached to a lease in key order, or an empty list if there is no such lease. */
     public synchronized List<Bytes> keysOf(long leaseId) {
         Granted entry = granted.get(leaseId);
         return entry == null ? List.of() : List.copyOf(entry.keys);
     }
 
-    /** The first key on a lease that is {@code from} or behind it; null for none. */
+    /** Returns the first key at or after {@code from} that is attached to the lease, or null if there is none. */
     public synchronized @Nullable Bytes keyFrom(long leaseId, Bytes from) {
         Granted entry = granted.get(leaseId);
         return entry == null ? null : entry.keys.ceiling(from);

@@ -1,5 +1,6 @@
 /**
- * Leases, pure: the replicated table of grants and attached keys, and the deadlines that only a leader keeps.
+ * Leases: the replicated table of granted leases and attached keys, and the expiry deadlines that only the leader
+ * tracks. Does no I/O.
  */
 @NullMarked
 package io.quorlite.lease;

@@ -3,8 +3,8 @@ package io.quorlite.mvcc;
 import java.util.List;
 
 /**
- * A transaction that was applied.
+ * The outcome of an applied transaction.
  *
- * @param events what it changed, in revision order and without the versions before; empty where it changed nothing
+ * @param events the changes in revision order, without previous versions; empty if nothing changed
  */
 public record AppliedTxn(TxnResult result, List<KeyEvent> events) {}

@@ -14,7 +14,7 @@ public final class Bytes implements Comparable<Bytes> {
         this.array = array;
     }
 
-    /** A copy of {@code source}. */
+    /** Returns a sequence with a copy of {@code source}. */
     public static Bytes copyOf(byte[] source) {
         return source.length == 0 ? EMPTY : new Bytes(source.clone());
     }
@@ -24,7 +24,7 @@ public final class Bytes implements Comparable<Bytes> {
         return array.length == 0 ? EMPTY : new Bytes(array);
     }
 
-    /** The UTF-8 encoding of {@code text}. */
+    /** Returns the UTF-8 encoding of {@code text}. */
     public static Bytes utf8(String text) {
         return wrap(text.getBytes(StandardCharsets.UTF_8));
     }
@@ -37,36 +37,36 @@ public final class Bytes implements Comparable<Bytes> {
         return array.length == 0;
     }
 
-    /** The byte at {@code index}, as a signed Java byte. */
+    /** Returns the byte at {@code index}, as a signed Java byte. */
     public byte at(int index) {
         return array[index];
     }
 
-    /** A copy that the caller may change. */
+    /** Returns a copy of the bytes, which the caller may modify. */
     public byte[] toByteArray() {
         return array.clone();
     }
 
-    /** The array itself, for adapters that hand it on without a copy. It must never be written to. */
+    /** Returns the backing array without copying it. The caller must not modify it. */
     public byte[] unsafeArray() {
         return array;
     }
 
-    /** This sequence followed by {@code suffix}. */
+    /** Returns this sequence followed by {@code suffix}. */
     public Bytes concat(Bytes suffix) {
         byte[] joined = Arrays.copyOf(array, array.length + suffix.array.length);
         System.arraycopy(suffix.array, 0, joined, array.length, suffix.array.length);
         return wrap(joined);
     }
 
-    /** The smallest sequence greater than this one: this one followed by a zero byte. */
+    /** Returns the smallest sequence greater than this one, which is this sequence followed by a zero byte. */
     public Bytes successor() {
         return new Bytes(Arrays.copyOf(array, array.length + 1));
     }
 
     /**
-     * The smallest sequence greater than every sequence that starts with this one, or null where there is
-     * none (empty, or all bytes 0xff).
+     * Returns the exclusive end of the range of all sequences with this prefix, or null if that range has no end (this
+     * sequence is empty or consists only of 0xff bytes).
      */
     public @Nullable Bytes prefixEnd() {
         for (int i = array.length - 1; i >= 0; i--) {
@@ -99,7 +99,10 @@ public final class Bytes implements Comparable<Bytes> {
         return Arrays.hashCode(array);
     }
 
-    /** Text as it is, other bytes as {@code \xNN}; of a long sequence the beginning. For people, not for programs. */
+    /**
+     * Returns the bytes in readable form: printable text unchanged, other bytes as {@code \xNN}. A long sequence is
+     * truncated, so do not parse the result.
+     */
     @Override
     public String toString() {
         return Excerpt.of(array);

@@ -5,8 +5,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the changes of one transaction: gives each its revision, appends it to the history, moves leases, and keeps
- * the events. Not thread-safe; used by the writer, one for each transaction.
+ * Writes the changes of one transaction: assigns each a revision, appends it to the history, updates lease attachments,
+ * and collects the events. Not thread-safe; the writer thread creates one per transaction.
  */
 final class ChangeWriter {
     private final KeySpace keys;
@@ -25,7 +25,10 @@ final class ChangeWriter {
         this.main = begin + 1;
     }
 
-    /** The store's main revision as this transaction sees it: the one it began at until it changes something. */
+    /**
+     * Returns the main revision that this transaction sees: the store's revision before the first change, and the new
+     * revision after it.
+     */
     long revision() {
         return events.isEmpty() ? begin : main;
     }
@@ -76,14 +79,14 @@ final class ChangeWriter {
         }
     }
 
-    /** Deletes a key that is alive. */
+    /** Deletes a key, which must exist. */
     void delete(Bytes key) {
         Revision revision = nextRevision();
         append(revision, KeyValue.tombstone(key, revision.main()));
         leases.detach(key);
     }
 
-    /** Ends the transaction: what it wrote becomes the newest complete revision. */
+    /** Ends the transaction. If it wrote anything, its revision becomes the newest complete revision. */
     void complete() {
         if (!events.isEmpty()) {
             keys.complete(main);

@@ -8,7 +8,7 @@ package io.quorlite.mvcc;
  * @param value what to compare with, for {@link Target#VALUE}
  */
 public record Compare(KeyRange range, Target target, Relation relation, long number, Bytes value) {
-    /** What of the key is compared. */
+    /** The property of the key that is compared. */
     public enum Target {
         VERSION,
         CREATE_REVISION,
@@ -17,7 +17,7 @@ public record Compare(KeyRange range, Target target, Relation relation, long num
         LEASE
     }
 
-    /** How the key's property must stand to the given one. */
+    /** The required relation of the key's property to the given operand. */
     public enum Relation {
         EQUAL,
         GREATER,
@@ -25,7 +25,10 @@ public record Compare(KeyRange range, Target target, Relation relation, long num
         NOT_EQUAL
     }
 
-    /** Whether it holds for every key, absent ones too, and so tells nothing of any. */
+    /**
+     * Returns whether this condition holds for every key, including absent ones, and therefore reveals nothing about
+     * any key.
+     */
     public boolean isVoid() {
         return target == Target.VERSION && relation == Relation.NOT_EQUAL && number < 0;
     }

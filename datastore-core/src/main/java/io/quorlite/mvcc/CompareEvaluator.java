@@ -11,7 +11,12 @@ final class CompareEvaluator {
     private final long at;
     private final @Nullable LeaseAttachments leases;
 
-    /** @param leases given to the writer, whose index in memory answers for single keys; null for a reader */
+    /**
+     * Creates an evaluator that reads at revision {@code at}.
+     *
+     * @param leases non-null on the writer thread, which evaluates single-key conditions from the in-memory index; null
+     *     for a reader
+     */
     CompareEvaluator(KeySpace keys, long at, @Nullable LeaseAttachments leases) {
         this.keys = keys;
         this.at = at;
@@ -34,7 +39,10 @@ final class CompareEvaluator {
         return holdsForRows(compare);
     }
 
-    /** The common case, the guard of an optimistic write, costs no read of the database. */
+    /**
+     * Evaluates a single-key condition from the index, so that the usual guard of an optimistic write needs no database
+     * read.
+     */
     private boolean holdsInIndex(Compare compare, LeaseAttachments leases) {
         Bytes key = compare.range().from();
         KeyState state = keys.latest(key);
@@ -51,7 +59,7 @@ final class CompareEvaluator {
         RowCheck check = new RowCheck(compare);
         keys.scan(compare.range(), at, compare.target() == Compare.Target.VALUE, check);
         if (!check.any) {
-            // No value equals, or differs from, one that is not there.
+            // A value comparison always fails for an absent key, even with NOT_EQUAL.
             return compare.target() != Compare.Target.VALUE && holdsFor(compare, ABSENT);
         }
         return check.holds;

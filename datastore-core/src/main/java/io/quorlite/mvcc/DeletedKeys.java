@@ -4,14 +4,14 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys that a transaction has deleted and not put again, as far as it was followed. Asking costs the same however
- * many ranges were deleted and keys put. Not thread-safe.
+ * The keys that a transaction's operations so far have deleted and not put again. A lookup does not scan the earlier
+ * operations. Not thread-safe.
  */
 final class DeletedKeys {
     private final KeyIntervals ranges = new KeyIntervals();
-    private final TreeSet<Bytes> putAgain = new TreeSet<>(); // within the ranges
+    private final TreeSet<Bytes> putAgain = new TreeSet<>(); // only keys inside a deleted range
 
-    /** From here on all keys; null while no range without an end was deleted. */
+    /** The lowest start of a deleted range that has no end; null if there is no such range. */
     private @Nullable Bytes allFrom;
 
     void delete(KeyRange range) {

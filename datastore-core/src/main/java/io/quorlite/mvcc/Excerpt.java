@@ -4,11 +4,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 
-/** What values of any size look like in messages and logs: a line that a person can read and a terminal takes. */
+/** Formats values of any size for messages and logs, as a short, readable line without control characters. */
 public final class Excerpt {
     static final int BYTES_MAX = 256;
 
-    /** Of a list, and of one of its elements. */
+    /** The length at which a formatted list is cut off. */
     static final int LIST_CHARS_MAX = 2_000;
 
     static final int ELEMENT_CHARS_MAX = 1_000;
@@ -17,7 +17,10 @@ public final class Excerpt {
 
     private Excerpt() {}
 
-    /** The elements as they print, as many as make a few lines, and how many more there are. */
+    /**
+     * Formats a list, truncating long elements. For a long list it shows the first elements and the number of remaining
+     * ones.
+     */
     public static String of(List<?> elements) {
         StringBuilder text = new StringBuilder("[");
         for (int i = 0; i < elements.size(); i++) {
@@ -38,12 +41,17 @@ public final class Excerpt {
         return text.append(']').toString();
     }
 
-    /** All of {@code bytes}: text as it is, what is none, and a backslash, as {@code \xNN}. */
+    /**
+     * Formats all of {@code bytes} without truncation. Printable text is unchanged; backslashes and other bytes become
+     * {@code \xNN}.
+     */
     public static String whole(Bytes bytes) {
         return of(bytes.unsafeArray(), Integer.MAX_VALUE);
     }
 
-    /** Text as it is, bytes that are none as {@code \xNN}; of many the first, and how many there are. */
+    /**
+     * Formats bytes, with unprintable ones as {@code \xNN}. Long input is truncated and followed by its total length.
+     */
     static String of(byte[] bytes) {
         return of(bytes, BYTES_MAX);
     }
@@ -67,7 +75,7 @@ public final class Excerpt {
         return text.toString();
     }
 
-    /** How many bytes are one printable character of UTF-8; 0 where none begins. */
+    /** Returns the byte length of the printable UTF-8 character that starts at {@code at}, or 0 if there is none. */
     private static int characterLength(byte[] bytes, int at) {
         int leadingOnes = Integer.numberOfLeadingZeros(~(bytes[at] << 24));
         int length = Math.max(leadingOnes, 1);
@@ -92,7 +100,8 @@ public final class Excerpt {
                     Character.SPACE_SEPARATOR,
                     Character.SURROGATE,
                     Character.UNASSIGNED -> false;
-            default -> character != '\\' && character != '\uFFFD'; // an escape's, and the decoder's for what is no text
+            // the escape character, and the marker for invalid UTF-8
+            default -> character != '\\' && character != '\uFFFD';
         };
     }
 }

@@ -1,26 +1,31 @@
 package io.quorlite.mvcc;
 
 /**
- * A request that is refused for its shape, whatever the store holds. The kinds are etcd's; the messages of the wire are
- * the etcd face's affair. It carries no stack trace: a refusal is an answer.
+ * Thrown if a request is malformed, regardless of the store's content. The kinds correspond to etcd's errors; the etcd
+ * API layer maps them to etcd's messages.
+ *
+ * <p>It has no stack trace, because it is a normal result of validation.
  */
 public final class InvalidRequestException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    /** Why it was refused. */
+    /** The reason for the rejection. */
     public enum Kind {
         EMPTY_KEY,
-        /** More operations than a transaction may have, the transactions inside it counted. */
+        /** The transaction has too many operations, including those of nested transactions. */
         TOO_MANY_OPERATIONS,
-        /** A key put twice, or put and deleted, in one transaction. */
+        /** One transaction puts a key twice, or both puts and deletes it. */
         DUPLICATE_KEY,
-        /** A value along with {@code ignore_value}. */
+        /** A put has both a value and {@code ignore_value}. */
         VALUE_PROVIDED,
-        /** A lease along with {@code ignore_lease}. */
+        /** A put has both a lease and {@code ignore_lease}. */
         LEASE_PROVIDED,
-        /** A number that stands for no order or target; only the etcd face can meet one. */
+        /** The sort order or sort target is unknown. Only requests through the etcd API can cause this. */
         INVALID_SORT,
-        /** An operation that is none, which etcd calls a key not found; only the etcd face can meet one. */
+        /**
+         * An operation has no request set, which etcd reports as "key not found". Only requests through the etcd API
+         * can cause this.
+         */
         KEY_NOT_FOUND
     }
 

@@ -3,17 +3,17 @@ package io.quorlite.mvcc;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One change of one key, as watchers see it: {@code kv} is a tombstone for a deletion.
+ * One change of one key, as delivered to watchers. For a deletion, {@code kv} is a tombstone.
  *
- * @param sub the change's place within its main revision, {@code kv.modRevision()}
- * @param prevKv the version before; null where there was none, where it is compacted away, or where nobody asked
+ * @param sub the sub revision: the position of the change within the main revision {@code kv.modRevision()}
+ * @param prevKv the previous version; null if there was none, if it has been compacted, or if it was not requested
  */
 public record KeyEvent(KeyValue kv, int sub, @Nullable KeyValue prevKv) {
     public boolean isDelete() {
         return kv.isTombstone();
     }
 
-    /** As messages and logs show it. */
+    /** Returns a short description for messages and logs. */
     @Override
     public String toString() {
         String change = isDelete() ? "delete " + kv.key() + " (revision " + kv.modRevision() + ")" : "put " + kv;

@@ -4,11 +4,11 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A set of keys given as ranges with an end. Ranges that touch are merged, so that asking costs the same however
- * many there were. Not thread-safe.
+ * A set of keys defined by bounded ranges. Overlapping and adjacent ranges are merged, so a membership test is one map
+ * lookup. Not thread-safe.
  */
 final class KeyIntervals {
-    /** From the first key of each range to its end; the ranges are apart. */
+    /** Maps the start of each range to its exclusive end. The ranges are disjoint. */
     private final TreeMap<Bytes, Bytes> ends = new TreeMap<>();
 
     void add(Bytes from, Bytes to) {

@@ -3,9 +3,9 @@ package io.quorlite.mvcc;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A half-open range of keys, [from, to); {@code to} is null where the range has no end. A range may be empty.
+ * A half-open range of keys, [from, to). {@code to} is null if the range has no upper bound. A range may be empty.
  *
- * @param single whether the range was given as one key, which is the common case and has its own fast path
+ * @param single whether the range was given as one key, which is the common case and has a fast path
  */
 public record KeyRange(Bytes from, @Nullable Bytes to, boolean single) {
     private static final Bytes ZERO = Bytes.wrap(new byte[] {0});
@@ -18,23 +18,27 @@ public record KeyRange(Bytes from, @Nullable Bytes to, boolean single) {
         return new KeyRange(from, to, false);
     }
 
-    /** All keys at or after {@code key}. */
+    /** Returns the range of all keys at or after {@code key}. */
     public static KeyRange fromKey(Bytes key) {
         return new KeyRange(key, null, false);
     }
 
-    /** All keys that start with {@code prefix}; an empty one stands for all keys. */
+    /** Returns the range of all keys that start with {@code prefix}. An empty prefix matches all keys. */
     public static KeyRange prefix(Bytes prefix) {
         return prefix.isEmpty() ? all() : new KeyRange(prefix, prefix.prefixEnd(), false);
     }
 
-    /** All keys, in etcd's form: no key is empty, so all are at or after the smallest one, a single zero byte. */
+    /**
+     * Returns the range of all keys. As in etcd, it starts at a single zero byte, which is the smallest key because
+     * keys are never empty.
+     */
     public static KeyRange all() {
         return fromKey(ZERO);
     }
 
     /**
-     * etcd's form: an empty {@code rangeEnd} means the key alone, a single zero byte all keys at or after {@code key}.
+     * Creates a range from etcd's encoding: an empty {@code rangeEnd} means only {@code key}, and a single zero byte
+     * means all keys at or after {@code key}.
      */
     public static KeyRange of(Bytes key, Bytes rangeEnd) {
         if (rangeEnd.isEmpty()) {
@@ -43,7 +47,7 @@ public record KeyRange(Bytes from, @Nullable Bytes to, boolean single) {
         return rangeEnd.equals(ZERO) ? fromKey(key) : between(key, rangeEnd);
     }
 
-    /** Whether no key can be in this range. */
+    /** Returns whether no key can be in this range. */
     public boolean isEmpty() {
         return to != null && from.compareTo(to) >= 0;
     }
@@ -62,7 +66,7 @@ public record KeyRange(Bytes from, @Nullable Bytes to, boolean single) {
                 && (other.to == null || from.compareTo(other.to) < 0);
     }
 
-    /** As messages and logs show it: the key, or the range in brackets. */
+    /** Returns the key, or the range as {@code [from, to)}, for messages and logs. */
     @Override
     public String toString() {
         return single ? from.toString() : "[" + from + ", " + (to == null ? "" : to) + ")";

@@ -3,59 +3,66 @@ package io.quorlite.mvcc;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The storage port of the multi-version key space: every version of every key above the compacted revision, and at or
- * below it the newest one of each key. Implemented on SQLite and, as the model it is compared with, on a sorted map.
+ * The storage interface of the multi-version key space. It holds every version above the compacted revision, and each
+ * key's newest version at or below it. It is implemented on SQLite, and on a sorted map as a reference model for tests.
  *
- * <p>One thread writes. A writer sees its own changes at {@link #LATEST} at once; others see a main revision only after
- * its batch was committed, which is the implementation's affair. Revisions given to reads are main revisions.
+ * <p>One thread writes. The writer sees its own changes immediately at {@link #LATEST}; the implementation shows a main
+ * revision to other threads only after its batch is committed. Reads take main revisions.
  */
 public interface KeySpace {
-    /** As a revision to read at: everything written so far, the transaction in progress included. Writer only. */
+    /** The read revision that includes everything written so far, even by the transaction in progress. Writer only. */
     long LATEST = Long.MAX_VALUE;
 
-    /** The newest main revision whose transaction is complete; 1 for an empty store. */
+    /** Returns the newest main revision whose transaction is complete; 1 for an empty store. */
     long currentRevision();
 
-    /** The revision last compacted to; -1 if never, as in etcd. */
+    /** Returns the compacted revision, or -1 if there was no compaction, as in etcd. */
     long compactRevision();
 
-    /** Counts the keys alive in {@code range} at {@code revision}. */
+    /** Counts the keys in {@code range} that exist at {@code revision}. */
     long count(KeyRange range, long revision);
 
     /**
-     * Visits the keys alive in {@code range} at {@code revision} in key order until the visitor returns false. Without
-     * {@code values} each {@link KeyValue#value()} is empty.
+     * Visits the keys in {@code range} that exist at {@code revision}, in key order, until the visitor returns false.
+     * If {@code values} is false, each {@link KeyValue#value()} is empty.
      */
     void scan(KeyRange range, long revision, boolean values, RowVisitor visitor);
 
-    /** The version of {@code key} alive at {@code revision}, or null. */
+    /** Returns the version of {@code key} at {@code revision}, or null if the key did not exist. */
     @Nullable KeyValue get(Bytes key, long revision);
 
     /**
-     * The newest version of {@code key} without value and lease, or null where it is
-     * absent. Reads no disk. Writer only.
+     * Returns the revisions and version number of the key's newest version, or null if the key does not exist. Does no
+     * disk I/O. Writer only.
      */
     @Nullable KeyState latest(Bytes key);
 
-    /** Appends a version, tombstones included, at {@code revision}, which must be above all before. Writer only. */
+    /**
+     * Appends a version or tombstone at {@code revision}, which must be greater than all earlier revisions. Writer
+     * only.
+     */
     void append(Revision revision, KeyValue kv);
 
     /** Completes the transaction in progress: {@link #currentRevision()} becomes {@code main}. Writer only. */
     void complete(long main);
 
     /**
-     * Sets the compacted revision. Rows no longer needed may go now or later; reads below it are refused from now on.
-     * {@code revision} is above {@link #compactRevision()} and not above {@link #currentRevision()}. Writer only.
+     * Sets the compacted revision, below which reads are rejected from now on. Superseded rows may be deleted now or
+     * later. {@code revision} must be above {@link #compactRevision()} and at most {@link #currentRevision()}. Writer
+     * only.
      */
     void compact(long revision);
 
     /** Receives rows. */
     @FunctionalInterface
     interface RowVisitor {
-        /** Takes a row and tells whether to go on. */
+        /** Visits a row and returns whether to continue. */
         boolean row(KeyValue kv);
 
-        /** The same for a row that is not there to stay; for visitors that need none that does. */
+        /**
+         * Visits a row that is valid only during the call, and returns whether to continue. The default copies the row;
+         * visitors that do not retain rows can override this to avoid the copy.
+         */
         default boolean view(RowView row) {
             return row(row.toKeyValue());
         }

@@ -1,4 +1,4 @@
 package io.quorlite.mvcc;
 
-/** The numbers of a key's newest version, as the index keeps them in memory. */
+/** The revisions and version number of a key's newest version, as kept in the in-memory index. */
 public record KeyState(long createRevision, long modRevision, long version) {}

@@ -2,8 +2,8 @@ package io.quorlite.mvcc;
 
 /**
  * One version of one key. Revisions are main revisions; {@code version} counts the puts since the key was last created;
- * {@code lease} is 0 where none is attached. Of a deletion only {@code key} and {@code modRevision} have a meaning, and
- * {@code version} is 0.
+ * {@code lease} is 0 if the key is not attached to a lease. In a tombstone, {@code version} is 0 and only {@code key}
+ * and {@code modRevision} are meaningful.
  */
 public record KeyValue(Bytes key, Bytes value, long createRevision, long modRevision, long version, long lease)
         implements RowView {
@@ -34,7 +34,7 @@ public record KeyValue(Bytes key, Bytes value, long createRevision, long modRevi
         return this;
     }
 
-    /** As messages and logs show it. */
+    /** Returns a short description for messages and logs. */
     @Override
     public String toString() {
         if (isTombstone()) {

@@ -1,19 +1,19 @@
 package io.quorlite.mvcc;
 
 /**
- * What a transaction must know and tell of leases: which exist, and which key hangs on which. A key hangs on one lease
- * at most. Used by the writer only.
+ * The lease state that a transaction reads and updates: which leases exist, and which keys are attached to them. A key
+ * is attached to at most one lease. Used only by the writer thread.
  */
 public interface LeaseAttachments {
-    /** Whether a lease with this id is granted. */
+    /** Returns whether a lease with this id exists. */
     boolean exists(long leaseId);
 
-    /** The lease that {@code key} hangs on, 0 for none. */
+    /** Returns the id of the lease that {@code key} is attached to, or 0 if there is none. */
     long leaseOf(Bytes key);
 
-    /** Hangs {@code key} on a lease that exists, taking it off any other. */
+    /** Attaches {@code key} to an existing lease, detaching it from any other. */
     void attach(long leaseId, Bytes key);
 
-    /** Takes {@code key} off its lease, if it has one. */
+    /** Detaches {@code key} from its lease, if it has one. */
     void detach(Bytes key);
 }

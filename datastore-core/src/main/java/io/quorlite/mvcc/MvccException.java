@@ -1,19 +1,24 @@
 package io.quorlite.mvcc;
 
 /**
- * A request that the key space refuses, with nothing changed. The kinds are etcd's; the messages of the wire are the
- * etcd face's affair. It carries no stack trace: a refusal is an answer, and every replica gives it.
+ * Thrown if the key space rejects a request; nothing has changed. The kinds correspond to etcd's errors; the etcd API
+ * layer maps them to etcd's messages.
+ *
+ * <p>It has no stack trace, because it is a normal result that every replica computes.
  */
 public final class MvccException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    /** Why it was refused. */
+    /** The reason for the rejection. */
     public enum Kind {
-        /** The revision asked for is below the compacted one, or is being compacted again. */
+        /**
+         * The requested revision is below the compacted revision, or a compaction was requested for a revision that is
+         * already compacted.
+         */
         COMPACTED,
-        /** The revision asked for has not been reached. */
+        /** The requested revision is above the current revision. */
         FUTURE_REVISION,
-        /** {@code ignore_value} or {@code ignore_lease} on a key that does not exist. */
+        /** A put has {@code ignore_value} or {@code ignore_lease}, but the key does not exist. */
         KEY_NOT_FOUND,
         LEASE_NOT_FOUND,
         LEASE_EXISTS

@@ -3,7 +3,7 @@ package io.quorlite.mvcc;
 /** One operation of a transaction. */
 public sealed interface Op permits Op.Range, Op.Put, Op.DeleteRange, Op.Nested, Op.Invalid {
 
-    /** By what a range is sorted. */
+    /** The field by which range results are sorted. */
     enum SortTarget {
         KEY,
         VERSION,
@@ -12,7 +12,7 @@ public sealed interface Op permits Op.Range, Op.Put, Op.DeleteRange, Op.Nested, 
         VALUE
     }
 
-    /** In which direction; {@code NONE} with a target other than the key means ascending, as in etcd. */
+    /** The sort direction. As in etcd, {@code NONE} means ascending if the target is not the key. */
     enum SortOrder {
         NONE,
         ASCEND,
@@ -20,11 +20,11 @@ public sealed interface Op permits Op.Range, Op.Put, Op.DeleteRange, Op.Nested, 
     }
 
     /**
-     * Reads a range of keys.
+     * Reads a range of keys. The four revision bounds filter the returned keys but do not affect the count.
      *
      * @param revision the main revision to read at; 0 or less means the newest
-     * @param limit how many keys at most; 0 or less means all
-     * @param minModRevision and the three others: bounds on what is returned, 0 means none; they do not touch the count
+     * @param limit the maximum number of keys to return; 0 or less means no limit
+     * @param minModRevision the lowest modification revision to return; 0 means no bound, as for the other three bounds
      */
     record Range(
             KeyRange keys,
@@ -51,7 +51,9 @@ public sealed interface Op permits Op.Range, Op.Put, Op.DeleteRange, Op.Nested, 
             return new Range(keys, 0, 0, SortTarget.KEY, SortOrder.NONE, false, true, 0, 0, 0, 0);
         }
 
-        /** Whether rows come out as the store keeps them, so that a limit can stop the scan. */
+        /**
+         * Returns whether the result is in ascending key order and unfiltered, so that a scan can stop at the limit.
+         */
         public boolean isNaturalOrder() {
             return sortTarget == SortTarget.KEY
                     && sortOrder != SortOrder.DESCEND
@@ -65,10 +67,10 @@ public sealed interface Op permits Op.Range, Op.Put, Op.DeleteRange, Op.Nested, 
     /**
      * Puts a key.
      *
-     * @param lease the lease to attach, 0 for none (which detaches any)
-     * @param prevKv whether the result carries the version before
-     * @param ignoreValue keep the key's value; the key must exist
-     * @param ignoreLease keep the key's lease; the key must exist
+     * @param lease the lease to attach the key to; 0 detaches it from any lease
+     * @param prevKv whether the result includes the previous version
+     * @param ignoreValue whether to keep the current value; the key must exist
+     * @param ignoreLease whether to keep the current lease; the key must exist
      */
     record Put(Bytes key, Bytes value, long lease, boolean prevKv, boolean ignoreValue, boolean ignoreLease)
             implements Op {
@@ -88,8 +90,9 @@ public sealed interface Op permits Op.Range, Op.Put, Op.DeleteRange, Op.Nested, 
     record Nested(Txn txn) implements Op {}
 
     /**
-     * An operation that a protocol carried and that has no meaning here. It stands in its place so that
-     * {@link TxnValidator} refuses it in turn: which of several mistakes is named shows. It is never evaluated.
+     * A placeholder for an operation that could not be translated from the wire protocol. {@link TxnValidator} rejects
+     * it when it reaches this position, so a request with several errors reports the same one as in etcd. It is never
+     * evaluated.
      */
     record Invalid(InvalidRequestException.Kind kind) implements Op {}
 }

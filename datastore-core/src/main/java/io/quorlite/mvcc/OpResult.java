@@ -3,24 +3,24 @@ package io.quorlite.mvcc;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What one operation of a transaction did; the variants pair with those of {@link Op}. */
+/** The result of one operation of a transaction. The variants correspond to those of {@link Op}. */
 public sealed interface OpResult permits OpResult.Range, OpResult.Put, OpResult.DeleteRange, OpResult.Nested {
     record Range(RangeResult result) implements OpResult {}
 
     /**
-     * Of a put.
+     * The result of a put.
      *
-     * @param prevKv the version before, where it was asked for and there was one
+     * @param prevKv the previous version; null if it was not requested or the key did not exist
      */
     record Put(long revision, @Nullable KeyValue prevKv) implements OpResult {}
 
     /**
-     * Of a deletion.
+     * The result of a range deletion.
      *
-     * @param prevKvs the versions deleted, in key order, where they were asked for
+     * @param prevKvs the deleted versions in key order, if they were requested
      */
     record DeleteRange(long revision, long deleted, List<KeyValue> prevKvs) implements OpResult {
-        /** As messages and logs show it. */
+        /** Returns a short description for messages and logs. */
         @Override
         public String toString() {
             return "DeleteRange[revision=" + revision + ", deleted=" + deleted + ", prevKvs=" + Excerpt.of(prevKvs)

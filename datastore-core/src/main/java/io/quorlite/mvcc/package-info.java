@@ -1,7 +1,7 @@
 /**
- * Multi-version key-value semantics, pure: values, revisions, operations, and the evaluator that is the whole
- * meaning of an etcd transaction over the {@link io.quorlite.mvcc.KeySpace} port. No I/O, no clock, no
- * randomness, no hash-ordered collections.
+ * etcd's multi-version key-value semantics: values, revisions, operations, and the evaluator that runs a transaction
+ * against the {@link io.quorlite.mvcc.KeySpace} interface. The code is deterministic: it uses no I/O, clock, randomness
+ * or hash-ordered collections.
  */
 @NullMarked
 package io.quorlite.mvcc;
