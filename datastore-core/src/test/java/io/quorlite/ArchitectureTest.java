@@ -23,7 +23,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
-/** The rules of the house that the compiler does not know: which way imports go, and what pure code may touch. */
+/** Enforces the dependency rules between packages, and the APIs that pure and deterministic packages may use. */
 @AnalyzeClasses(
         packages = "io.quorlite",
         importOptions = {ImportOption.DoNotIncludeTests.class, ArchitectureTest.ThisModule.class})
@@ -55,7 +55,10 @@ class ArchitectureTest {
     private static final DescribedPredicate<JavaClass> HAS_NULL_MARKED_PACKAGE = DescribedPredicate.describe(
             "a package-info with @NullMarked", c -> c.getPackage().isAnnotatedWith(NullMarked.class));
 
-    /** The repackaged engine is not ours to judge, and the JDBC driver has rules of its own. */
+    /**
+     * Excludes the repackaged SOFAJRaft classes, which are third-party code, and the JDBC driver, which has its own
+     * rules.
+     */
     static final class ThisModule implements ImportOption {
         @Override
         public boolean includes(Location location) {
@@ -251,7 +254,9 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule filesKnowNobody = ourPackagesOf("io.quorlite.files..", "io.quorlite.files..");
 
-    /** What is assumed of them has a test each, see the package page of {@code raft.engine}. */
+    /**
+     * Each assumption about SOFAJRaft's internals has its own test; see the package description of {@code raft.engine}.
+     */
     @ArchTest
     static final ArchRule theEnginesInsidesAreKnownInOnePlace = noClasses()
             .that()
@@ -292,7 +297,10 @@ class ArchitectureTest {
             .dependOnClassesThat()
             .resideInAnyPackage("java.sql..", "org.sqlite..");
 
-    /** What is public there embedders use, and it can never go again: whatever is added is meant for them. */
+    /**
+     * Public types in the {@code datastore} package are released API and can never be removed, so each must be listed
+     * here deliberately.
+     */
     @ArchTest
     static final ArchRule theFaceIsNoLargerThanMeant = noClasses()
             .that()
@@ -318,7 +326,7 @@ class ArchitectureTest {
     static final ArchRule namesSayWhatAClassIs =
             noClasses().should().haveNameMatching(".*(Impl|Manager|Utils?|Helper)(\\$.*)?");
 
-    /** Classes of ours in {@code from} depend on none of ours but those in {@code to}. */
+    /** Returns a rule that classes in {@code from} depend on no Quorlite packages other than {@code to}. */
     private static ArchRule ourPackagesOf(String from, String... to) {
         return noClasses()
                 .that()

@@ -32,13 +32,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A program as others wrote it against release 0.1, with what that had and nothing later. It is not to be changed so that it compiles or
- * passes: theirs are not either.
+ * An application written against the API of release 0.1. Never change it to make it compile or pass: it stands for
+ * existing applications, which must keep working unchanged.
  */
 class EmbeddingProgramTest {
     private static final Bytes KEY = Bytes.utf8("key");
 
-    /** Has all there were, without a default: one more would break whoever did the same. */
+    /**
+     * Switches over all kinds of release 0.1 without a default, so that adding a kind breaks this test as it would
+     * break such applications.
+     */
     private static boolean isWorthAnotherTry(DatastoreException.Kind kind) {
         return switch (kind) {
             case NO_LEADER, LEADER_CHANGED, OVERLOADED, TIMEOUT, OUTCOME_UNKNOWN -> true;
@@ -83,7 +86,7 @@ class EmbeddingProgramTest {
     }
 
     @Test
-    void runs(@TempDir Path directory) throws Exception {
+    void applicationWrittenForFirstReleaseStillWorks(@TempDir Path directory) throws Exception {
         DatastoreConfig config =
                 DatastoreConfig.builder(directory).name("n").readThreads(2).build();
         Datastore store = Datastore.open(config);

@@ -27,7 +27,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The code that a page shows compiles and runs, all of it as one program, and leaves the directory to the next. */
+/**
+ * Checks that the code examples of each page compile and run as one program, and that they release the data directory.
+ */
 class ExamplesTest {
     private static final Pattern IN_JAVADOC = Pattern.compile("(?s)<pre>\\{@code\n(.*?)\n \\* }</pre>");
     private static final Pattern IN_MARKDOWN = Pattern.compile("(?s)```java\n(.*?)```");
@@ -67,7 +69,7 @@ class ExamplesTest {
         String code = examples.matcher(Files.readString(page))
                 .results()
                 .map(ExamplesTest::code)
-                .filter(example -> !example.contains("@Test")) // which datastore-testkit runs
+                .filter(example -> !example.contains("@Test")) // datastore-testkit runs these
                 .collect(Collectors.joining("\n"));
         Path source = Files.writeString(temp.resolve(CLASS + ".java"), FRAME.replace("CODE", code));
         assertThat(compile(source)).isEmpty();
@@ -95,7 +97,7 @@ class ExamplesTest {
         return Path.of(known.getProtectionDomain().getCodeSource().getLocation().toURI());
     }
 
-    /** What the compiler has to say. */
+    /** Compiles {@code source} and returns the compiler's output, or an empty string on success. */
     private String compile(Path source) throws Exception {
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         StringWriter said = new StringWriter();

@@ -5,8 +5,8 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Answers an {@link Op.Range}: etcd's rules for revisions, filters, order, limit and count ({@code etcdserver/apply.go}
- * of 3.5). Stateless and thread-safe as far as the {@link KeySpace} is.
+ * Evaluates an {@link Op.Range} by etcd's rules for revisions, filters, order, limit and count
+ * ({@code etcdserver/apply.go} in 3.5). Stateless, and thread-safe if the {@link KeySpace} is.
  */
 public final class RangeEvaluator {
     private RangeEvaluator() {}
@@ -74,7 +74,7 @@ public final class RangeEvaluator {
         return comesInOrder(op) ? stream(keys, op, current, at, sink) : arrange(keys, op, current, at, sink, budget);
     }
 
-    /** Whether the answer has the rows as a scan gives them, so that none needs to be kept. */
+    /** Returns whether rows can be streamed in scan order, without buffering. */
     private static boolean comesInOrder(Op.Range op) {
         return op.isNaturalOrder();
     }
@@ -86,7 +86,7 @@ public final class RangeEvaluator {
         return sink.end(current, count, count > stream.rows);
     }
 
-    /** Hands rows on, as many as the limit allows. */
+    /** Passes rows to the sink until the limit is reached or the sink is full. */
     private static final class Stream<T> implements KeySpace.RowVisitor {
         private final RangeSink<T> sink;
         private final long max;
@@ -124,8 +124,8 @@ public final class RangeEvaluator {
 
     private static <T> T arrange(
             KeySpace keys, Op.Range op, long current, long at, RangeSink<T> sink, ResultMemory.Budget budget) {
-        // A limit stops the scan only while rows leave it as the client gets them, in order and number.
-        // One row more than asked for tells whether there are more.
+        // The limit can stop the scan only if it applies to the rows in scan order, without filters. Scanning one extra
+        // row shows whether there are more.
         long scanMax = op.limit() > 0 && limitStopsScan(op) ? op.limit() : Long.MAX_VALUE;
         boolean values = !op.keysOnly() || op.sortTarget() == Op.SortTarget.VALUE;
         List<KeyValue> rows = new ArrayList<>();
@@ -150,8 +150,9 @@ public final class RangeEvaluator {
     }
 
     /**
-     * With order NONE etcd stops at the limit whatever the target, and sorts what it got: the first keys, not the
-     * smallest values. Clients see it, so it is kept.
+     * Returns whether the scan can stop at the limit. With order NONE, etcd stops at the limit for any sort target and
+     * then sorts those rows, so it returns the first keys rather than the smallest values. Clients can observe this, so
+     * it is reproduced here.
      */
     private static boolean limitStopsScan(Op.Range op) {
         boolean keyOrder = op.sortOrder() == Op.SortOrder.NONE
@@ -188,7 +189,7 @@ public final class RangeEvaluator {
         if (op.sortTarget() == Op.SortTarget.KEY && !descend) {
             return; // rows come in key order
         }
-        // Equal rows stay in key order, also when descending.
+        // The sort is stable: ties stay in key order, even when descending.
         Comparator<KeyValue> order = orderBy(op.sortTarget());
         rows.sort(descend ? order.reversed() : order);
     }

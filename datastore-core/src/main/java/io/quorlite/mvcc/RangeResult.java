@@ -4,20 +4,20 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a range read found.
+ * The result of a range read.
  *
- * @param revision the store's main revision when it was read, also for a read at an older one
- * @param count how many keys the range holds at the revision read, limit and bounds aside
- * @param more whether the limit left some out
+ * @param revision the store's main revision at the time of the read, even if an older revision was read
+ * @param count the number of keys in the range at the revision read, ignoring the limit and the revision bounds
+ * @param more whether the limit excluded any keys
  */
 public record RangeResult(long revision, List<KeyValue> kvs, long count, boolean more) {
-    /** As messages and logs show it. */
+    /** Returns a short description for messages and logs. */
     @Override
     public String toString() {
         return kvs.size() + " of " + count + " keys at revision " + revision + ": " + Excerpt.of(kvs);
     }
 
-    /** Gathers the rows. */
+    /** Returns a sink that collects the rows into a {@code RangeResult}. */
     public static RangeSink<RangeResult> sink() {
         return new RangeSink<>() {
             private final List<KeyValue> kvs = new ArrayList<>();

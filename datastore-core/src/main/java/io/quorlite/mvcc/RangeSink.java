@@ -1,27 +1,30 @@
 package io.quorlite.mvcc;
 
 /**
- * Takes what a range read finds, row by row and in the order of the answer, and makes a {@code T} of it: so that rows
- * can go straight into a reply. For one read, on one thread.
+ * Receives the rows of a range read in result order and builds a {@code T} from them, so that rows can be written
+ * directly into a response. Used for one read, on one thread.
  */
 public interface RangeSink<T> {
-    /** Takes the next row. It is valid during the call only. */
+    /** Receives the next row, which is valid only during the call. */
     void row(RowView row);
 
-    /** Whether it wants no more rows, as if the limit were reached; asked after each. Rows that are sorted come all. */
+    /**
+     * Returns whether the read should stop as if it had reached its limit. Called after each row, but not if the rows
+     * have to be sorted or filtered first.
+     */
     default boolean isFull() {
         return false;
     }
 
     /**
-     * Ends the read.
+     * Completes the read and returns its result.
      *
-     * @param revision the store's main revision when it was read, also for a read at an older one
-     * @param count how many keys the range holds at the revision read, limit and bounds aside
-     * @param more whether some were left out, as the limit was reached or the sink full
+     * @param revision the store's main revision at the time of the read, even if an older revision was read
+     * @param count the number of keys in the range at the revision read, ignoring the limit and the revision bounds
+     * @param more whether keys were left out because the limit was reached or the sink was full
      */
     T end(long revision, long count, boolean more);
 
-    /** Hears instead of {@link #end} that there will be none: the read failed, or begins again with another sink. */
+    /** Called instead of {@link #end} if the read failed or restarts with another sink. */
     default void giveUp() {}
 }

@@ -1,6 +1,6 @@
 package io.quorlite.mvcc;
 
-/** The heap that the results of several requests may hold together. Thread-safe. */
+/** A shared heap limit for the results of concurrent requests. Thread-safe. */
 public final class ResultMemory {
     /** A result of up to this size is never rejected, and a larger one reserves memory in steps of this size. */
     static final long STEP_BYTES = 16 << 10;
@@ -27,7 +27,9 @@ public final class ResultMemory {
         return budget;
     }
 
-    /** Returns the most heap that {@code rows} rows take if their keys and values have {@code payloadBytes} together. */
+    /**
+     * Returns an upper bound for the heap used by {@code rows} rows whose keys and values total {@code payloadBytes}.
+     */
     public static long bytesOf(long rows, long payloadBytes) {
         return rows * ROW_BYTES + payloadBytes;
     }
@@ -59,7 +61,11 @@ public final class ResultMemory {
             return discarded;
         }
 
-        /** @throws ExceededException if the memory is used up; the budget is then discarded */
+        /**
+         * Charges a row to this budget.
+         *
+         * @throws ExceededException if the shared limit is exceeded; the budget is then discarded
+         */
         void take(RowView row) {
             used += bytesOf(row);
             if (used > reserved + STEP_BYTES) {
@@ -87,7 +93,7 @@ public final class ResultMemory {
         }
     }
 
-    /** A result does not fit. */
+    /** Thrown if a result exceeds the memory limit. */
     public static final class ExceededException extends RuntimeException {
         private static final long serialVersionUID = 1;
 

@@ -1,19 +1,21 @@
 package io.quorlite.mvcc;
 
 /**
- * The position of one change: the main revision numbers the transaction, the sub revision the change within it, from 0.
+ * The position of one change. The main revision numbers the transaction, and the sub revision numbers the change within
+ * it, starting at 0.
  *
- * <p>A revision has a packed form, {@code main << 20 | sub}, whose order is the revision's order; it is the row id of
- * the history. A transaction of more than {@link #SUB_LIMIT} changes goes on in the next main revision; that happens
- * only where keys came after it was let in, to leases with as many keys, and in logs of earlier builds.
+ * <p>The packed form, {@code main << 20 | sub}, sorts in revision order and is the row id in the history table. A
+ * transaction with more than {@link #SUB_LIMIT} changes continues in the next main revision. That happens only if keys
+ * were added after the request was admitted, if a lease with that many keys is revoked, or in logs written by earlier
+ * builds.
  */
 public record Revision(long main, int sub) implements Comparable<Revision> {
     private static final int SUB_BITS = 20;
 
-    /** How many changes fit in one main revision. */
+    /** The maximum number of changes in one main revision. */
     public static final int SUB_LIMIT = 1 << SUB_BITS;
 
-    /** The largest main revision that has a packed form: 8.7e12, at 10,000 transactions a second 27 years. */
+    /** The largest main revision that can be packed: 8.7e12, which lasts 27 years at 10,000 transactions per second. */
     public static final long MAIN_MAX = Long.MAX_VALUE >>> SUB_BITS;
 
     public Revision {
@@ -26,12 +28,12 @@ public record Revision(long main, int sub) implements Comparable<Revision> {
         return main << SUB_BITS | sub;
     }
 
-    /** The first packed revision of {@code main}. */
+    /** Returns the first packed revision of {@code main}. */
     public static long firstOf(long main) {
         return main << SUB_BITS;
     }
 
-    /** The last packed revision of {@code main}. */
+    /** Returns the last possible packed revision of {@code main}. */
     public static long lastOf(long main) {
         return main << SUB_BITS | (SUB_LIMIT - 1);
     }

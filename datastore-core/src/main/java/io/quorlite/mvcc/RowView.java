@@ -1,8 +1,8 @@
 package io.quorlite.mvcc;
 
 /**
- * A row on its way to a reader, perhaps in a buffer that the next row overwrites: valid until the visitor that was
- * given it returns. Not thread-safe.
+ * A view of one row, possibly backed by a buffer that the next row overwrites. It is valid only until the visitor that
+ * received it returns. Not thread-safe.
  */
 public interface RowView {
     Bytes key();
@@ -15,11 +15,11 @@ public interface RowView {
 
     long lease();
 
-    /** Begins with the value, and may go on behind it. Never to be written to. */
+    /** Returns an array whose first {@link #valueLength} bytes are the value. The caller must not modify it. */
     byte[] valueArray();
 
     int valueLength();
 
-    /** The row as a value that stays. */
+    /** Returns the row as an object that remains valid after the visitor returns. */
     KeyValue toKeyValue();
 }

@@ -2,11 +2,14 @@ package io.quorlite.mvcc;
 
 import java.util.List;
 
-/** If all compares hold, the success operations in order, else the failure operations; atomic, in one main revision. */
+/**
+ * A transaction: if all compares hold, the success operations run in order; otherwise the failure operations do. It is
+ * applied atomically, in one main revision.
+ */
 public record Txn(List<Compare> compares, List<Op> success, List<Op> failure) {
     /**
-     * How deep transactions may be inside each other: more than passes the usual limit on operations, and little
-     * enough for any thread's stack.
+     * The maximum nesting depth of transactions. It is higher than the default operation limit allows, and low enough
+     * for any thread's stack.
      */
     public static final int DEPTH_MAX = 200;
 
@@ -20,12 +23,12 @@ public record Txn(List<Compare> compares, List<Op> success, List<Op> failure) {
         return new Txn(List.of(), List.of(op), List.of());
     }
 
-    /** Whether neither branch can write, at any depth. */
+    /** Returns whether neither branch contains a write, at any nesting depth. */
     public boolean isReadOnly() {
         return success.stream().allMatch(Txn::reads) && failure.stream().allMatch(Txn::reads);
     }
 
-    /** As messages and logs show it. */
+    /** Returns a short description for messages and logs. */
     @Override
     public String toString() {
         return "Txn[compares=" + Excerpt.of(compares) + ", success=" + Excerpt.of(success) + ", failure="

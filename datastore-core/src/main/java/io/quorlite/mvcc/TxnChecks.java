@@ -3,8 +3,9 @@ package io.quorlite.mvcc;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What must hold before a transaction writes anything, so that it is applied whole or not at all. Only branches taken
- * are checked; all puts come before all ranges, as in etcd 3.5. Not thread-safe; one for each transaction.
+ * Checks a transaction's preconditions before it writes anything, so that it is applied atomically. Only the branches
+ * taken are checked; as in etcd 3.5, all puts are checked before all ranges. Not thread-safe; one instance per
+ * transaction.
  */
 final class TxnChecks {
     private final KeySpace keys;
@@ -12,8 +13,9 @@ final class TxnChecks {
     private final long current;
 
     /**
-     * What this very transaction has deleted by then, which later puts may depend on. etcd does not ask, and panics
-     * when it comes to the put; no client's request may stop a node here. Null before the first deletion.
+     * The keys that this transaction has deleted so far; null before the first deletion. A later put with
+     * {@code ignore_value} or {@code ignore_lease} on such a key must be rejected. etcd omits this check and panics at
+     * the put, but a client's request must never stop a node.
      */
     private @Nullable DeletedKeys deleted;
 
@@ -23,11 +25,15 @@ final class TxnChecks {
         this.current = current;
     }
 
-    /** @throws MvccException if a lease or a key that a put builds on is not there */
+    /**
+     * Checks the puts in the branches taken.
+     *
+     * @throws MvccException if a put needs a lease or key that does not exist
+     */
     void checkPuts(Txn txn, LeaseAttachments leases) {
         path.rewind();
         if (isSinglePut(txn)) {
-            // etcd asks in this order for a put on its own, and in the other one inside a transaction.
+            // etcd checks the lease first for a standalone put, but the key first inside a transaction.
             Op.Put put = (Op.Put) txn.success().get(0);
             checkLease(put, leases);
             checkKey(put);
@@ -36,7 +42,11 @@ final class TxnChecks {
         }
     }
 
-    /** @throws MvccException if a range asks for a revision that is compacted or not yet there */
+    /**
+     * Checks the ranges in the branches taken.
+     *
+     * @throws MvccException if a range requests a compacted or future revision
+     */
     void checkRanges(Txn txn) {
         path.rewind();
         checkRangesOfBranch(txn);
@@ -94,7 +104,8 @@ final class TxnChecks {
     }
 
     /**
-     * Unlike a range on its own, one in a transaction may not ask for a negative revision once there was a compaction.
+     * Checks the revision of a range. Unlike a standalone range, a range in a transaction may not request a negative
+     * revision after a compaction.
      */
     private void checkRange(Op.Range range) {
         if (range.revision() == 0) {

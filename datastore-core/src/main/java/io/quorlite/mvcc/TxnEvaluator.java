@@ -4,12 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The whole meaning of an etcd transaction, over the {@link KeySpace} port: branches are chosen on the state before the
- * transaction, everything that could refuse it is checked before anything is written, then the operations of the
- * branches taken are carried out in order, each seeing what those before it did.
+ * Evaluates etcd transactions against a {@link KeySpace}. It chooses the branches on the state before the transaction
+ * and checks all preconditions before it writes anything. It then runs the chosen operations in order, and each sees
+ * the effects of the earlier ones.
  *
  * <p>The rules are those of etcd 3.5 ({@code etcdserver/apply.go}, {@code mvcc/kvstore_txn.go}). Not thread-safe: an
- * instance belongs to the writer of its key space. {@link #read} is static and goes with any reader.
+ * instance is used only by the key space's writer thread. The static {@link #read} methods work with any reader.
  */
 public final class TxnEvaluator {
     /** etcd leaves the header of a transaction inside a transaction empty. */
@@ -23,7 +23,11 @@ public final class TxnEvaluator {
         this(keys, leases, Revision.SUB_LIMIT);
     }
 
-    /** @param subLimit after how many changes a transaction goes on in the next main revision */
+    /**
+     * Creates an evaluator with a custom limit for sub revisions.
+     *
+     * @param subLimit the number of changes after which a transaction continues in the next main revision
+     */
     TxnEvaluator(KeySpace keys, LeaseAttachments leases, int subLimit) {
         this.keys = keys;
         this.leases = leases;
@@ -33,7 +37,7 @@ public final class TxnEvaluator {
     /**
      * Applies a transaction, and completes its revision if it changed anything.
      *
-     * @throws MvccException if it is refused; then nothing has changed
+     * @throws MvccException if the transaction is rejected; nothing has changed then
      */
     public AppliedTxn apply(Txn txn) {
         return apply(txn, ResultMemory.unlimited());
@@ -57,7 +61,7 @@ public final class TxnEvaluator {
                 new TxnResult(changes.revision(), result.succeeded(), result.results()), changes.events());
     }
 
-    /** Deletes those of {@code doomed} that are alive, in the order given, in one revision. */
+    /** Deletes those of the given keys that exist, in the given order and in one revision, and returns the events. */
     public List<KeyEvent> deleteAll(Iterable<Bytes> doomed) {
         ChangeWriter changes = new ChangeWriter(keys, leases, subLimit);
         for (Bytes key : doomed) {
@@ -70,12 +74,11 @@ public final class TxnEvaluator {
     }
 
     /**
-     * Answers a transaction that cannot write, as of {@code current}, a complete main
-     * revision that the caller holds fixed.
+     * Evaluates a read-only transaction as of {@code current}, a complete main revision that the caller holds fixed.
      *
-     * @throws IllegalArgumentException if {@code txn} could write
-     * @throws MvccException if a range asks for a revision that is compacted or not yet there, or {@code current}
-     *     itself was compacted away meanwhile
+     * @throws IllegalArgumentException if {@code txn} contains a write
+     * @throws MvccException if a range requests a compacted or future revision, or {@code current} has been compacted
+     *     in the meantime
      */
     public static TxnResult read(KeySpace keys, Txn txn, long current) {
         return read(keys, txn, current, ResultMemory.unlimited());

@@ -4,9 +4,9 @@ import java.util.BitSet;
 import java.util.List;
 
 /**
- * The branches that a transaction and the transactions inside it take, all decided before anything is written, as etcd
- * does ({@code compareToPath}). Decisions are kept in the order in which a walk from the front meets the transactions;
- * every walk takes them out in that order again. Not thread-safe.
+ * The branches that a transaction and its nested transactions take. As in etcd ({@code compareToPath}), all are decided
+ * before anything is written. Decisions are stored in depth-first order, and each traversal of the transaction reads
+ * them in that order. Not thread-safe.
  */
 final class TxnPath {
     private final BitSet succeeded = new BitSet(1);
@@ -31,17 +31,19 @@ final class TxnPath {
         }
     }
 
-    /** Begins a walk. */
+    /** Starts a new traversal. */
     void rewind() {
         next = 0;
     }
 
-    /** The decision for the transaction that the walk has come to. */
+    /** Returns whether the compares of the next transaction in the traversal succeeded. */
     boolean nextSucceeded() {
         return succeeded.get(next++);
     }
 
-    /** The operations that the transaction the walk has come to carries out. */
+    /**
+     * Returns the operations of the branch taken by {@code txn}, which must be the next transaction in the traversal.
+     */
     List<Op> nextBranch(Txn txn) {
         return branch(txn, nextSucceeded());
     }

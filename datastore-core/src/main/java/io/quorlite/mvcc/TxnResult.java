@@ -3,14 +3,14 @@ package io.quorlite.mvcc;
 import java.util.List;
 
 /**
- * What a transaction did.
+ * The result of a transaction.
  *
- * @param revision the store's main revision after it, unchanged where nothing was written; 0 for a transaction inside a
+ * @param revision the store's main revision afterwards, which is unchanged if nothing was written; 0 for a nested
  *     transaction, whose header etcd leaves empty
- * @param succeeded which branch was taken
+ * @param succeeded whether the success branch was taken
  */
 public record TxnResult(long revision, boolean succeeded, List<OpResult> results) {
-    /** As messages and logs show it. */
+    /** Returns a short description for messages and logs. */
     @Override
     public String toString() {
         return "TxnResult[revision=" + revision + ", succeeded=" + succeeded + ", results=" + Excerpt.of(results) + "]";

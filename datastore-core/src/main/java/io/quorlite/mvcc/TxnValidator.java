@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * Refuses requests for their shape, before they are proposed: etcd's checks at its door ({@code v3rpc/key.go}) in
- * etcd's order, because which of two mistakes is named shows. Stateless and thread-safe.
+ * Rejects malformed requests before they are proposed. It runs etcd's request checks ({@code v3rpc/key.go}) in etcd's
+ * order, so a request with several errors reports the same one. Stateless and thread-safe.
  */
 public final class TxnValidator {
     private TxnValidator() {}
@@ -30,15 +30,15 @@ public final class TxnValidator {
     }
 
     /**
-     * Checks a transaction with everything in it.
+     * Validates a transaction and all its operations.
      *
-     * @param operationsMax how many compares, and operations of either branch, a transaction may have; what it uses
-     *     is taken from what transactions inside it may have
-     * @throws InvalidRequestException for the first mistake found
+     * @param operationsMax the limit for the number of compares and for the number of operations in each branch; the
+     *     largest of these numbers is subtracted from the limit for nested transactions
+     * @throws InvalidRequestException for the first error found
      */
     public static void validate(Txn txn, int operationsMax) {
         checkShape(txn, operationsMax, 0);
-        // All shapes come before all overlaps.
+        // Validate all operations before checking for duplicate keys.
         requireNoOverlap(txn.success());
         requireNoOverlap(txn.failure());
     }
@@ -91,10 +91,10 @@ public final class TxnValidator {
     }
 
     /**
-     * What one branch writes, its own operations and those of the transactions inside it, after making sure that
-     * no key is put twice or put and deleted. As in etcd, deletions of this level are seen by all puts, those of
-     * inner transactions only by what comes after them; the two branches of one inner transaction may put the
-     * same key, as only one is taken.
+     * Returns the writes of one branch, including nested transactions, and checks that no key is put twice or both put
+     * and deleted. As in etcd, deletions at this level conflict with all puts, but deletions in a nested transaction
+     * conflict only with puts that are checked later. Both branches of a nested transaction may put the same key,
+     * because only one of them runs.
      */
     private static Writes writesOf(List<Op> ops) {
         Writes writes = new Writes();
@@ -122,7 +122,7 @@ public final class TxnValidator {
         success.puts.forEach(writes::addPut);
         for (Bytes key : failure.puts) {
             if (success.puts.contains(key)) {
-                continue; // put by one branch or the other, never by both
+                continue; // only one of the two branches runs
             }
             writes.addPut(key);
         }
@@ -136,8 +136,9 @@ public final class TxnValidator {
         private final KeyIntervals deletions = new KeyIntervals();
 
         /**
-         * A range without an end is left out: etcd takes its end, a single zero byte, by the letter, finds such a range
-         * empty, and lets its keys be put in the same transaction. Being stricter would refuse what works there.
+         * Records a deleted range, unless it has no end. etcd takes that range's end (a single zero byte) literally,
+         * treats the range as empty, and allows puts to its keys in the same transaction. Being stricter would reject
+         * requests that etcd accepts.
          */
         void addDeletion(KeyRange range) {
             if (range.to() != null) {

@@ -10,8 +10,8 @@ import io.quorlite.lease.LeaseTable;
 import io.quorlite.system.SystemRecord;
 
 /**
- * Users and roles as the commands so far have left them, and whether these allow the next one. Belongs to the apply thread,
- * but for {@link #published}.
+ * Tracks users and roles as of the last applied command, and authorizes the next command. Used only by the apply
+ * thread, except for {@link #published}.
  */
 final class AccessControl {
     private final LeaseTable leases;
@@ -25,9 +25,9 @@ final class AccessControl {
     }
 
     /**
-     * What a command asks for, without whom it comes from.
+     * Authorizes a command and returns it without its caller wrapper.
      *
-     * @throws AuthException if that one may not have it
+     * @throws AuthException if the caller lacks a required permission
      */
     Command allowed(Command command) {
         if (command instanceof Command.By by) {
@@ -52,9 +52,9 @@ final class AccessControl {
         }
     }
 
-    /** A user who was the same when the password was shown is known by the token from now on. */
+    /** Accepts a login token, provided that the user's credentials have not changed since the password was verified. */
     Outcome login(Command.Login login) {
-        state.credentials(login.user()); // there must be such a user, and it must matter
+        state.credentials(login.user()); // throws if authentication is disabled or the user does not exist
         Caller.User user = new Caller.User(login.user(), login.since());
         state.rights(user).requireUser();
         return new Outcome.LoggedIn(user, login.token());
@@ -68,14 +68,14 @@ final class AccessControl {
         state = state.without(record);
     }
 
-    /** Shows what was changed to readers; returns whether anything was. */
+    /** Makes the current state visible to readers, and returns whether it had changed. */
     boolean publish() {
         boolean changed = published != state;
         published = state;
         return changed;
     }
 
-    /** Any thread. */
+    /** Returns the state that is visible to readers. Any thread may call it. */
     AuthState published() {
         return published;
     }

@@ -24,12 +24,12 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicated state: applies committed commands to the key space, the leases and the system records. Every replica
- * that applies the same commands from the same state gets the same outcomes, the same rows and the same hash; nothing
- * here reads a clock or draws lots.
+ * The replicated state machine: applies committed commands to the key space, the leases and the system records. It is
+ * deterministic and uses no clock or randomness, so replicas that apply the same commands to the same state get the
+ * same outcomes, rows and hash.
  *
- * <p>Not thread-safe: it belongs to the apply thread, {@link #leases()}, {@link #auth()} and what readers may do with
- * {@link #records()} excepted. What it tells the storage ports in one {@link #apply} must become durable together.
+ * <p>Not thread-safe: only the apply thread may use it, except for {@link #leases()}, {@link #auth()} and the read
+ * methods of {@link #records()}. All storage writes of one {@link #apply} call must become durable atomically.
  */
 public final class KvStateMachine {
     private final KeySpace keys;
@@ -64,11 +64,11 @@ public final class KvStateMachine {
     }
 
     /**
-     * The state machine over storage as it is; the tables belong to the machine then.
+     * Creates a state machine on existing storage. It takes ownership of the two tables.
      *
-     * @param leases those that {@code leaseStore} holds, with the keys on them
-     * @param records those that {@code recordStore} holds
-     * @param stateHash as stored with that state, 0 for an empty one
+     * @param leases the leases in {@code leaseStore}, with their attached keys
+     * @param records the records in {@code recordStore}
+     * @param stateHash the running hash stored with that state; 0 for an empty store
      */
     public static KvStateMachine over(
             KeySpace keys,
@@ -81,7 +81,7 @@ public final class KvStateMachine {
         return new KvStateMachine(keys, leaseStore, recordStore, stagingStore, leases, records, stateHash);
     }
 
-    /** Applies a command. A refusal is an outcome; anything thrown means that the state is not to be trusted. */
+    /** Applies a command. A rejection is returned as an outcome; after any exception the state must not be trusted. */
     public Outcome apply(Command command) {
         return apply(command, ResultMemory.unlimited());
     }
@@ -96,7 +96,7 @@ public final class KvStateMachine {
         }
     }
 
-    /** The same for a command in an entry of {@code term}, which it may be bound to. */
+    /** Applies a command from a log entry of {@code term}. A command that is bound to another term has no effect. */
     public Outcome apply(Command command, long term) {
         return apply(command, term, ResultMemory.unlimited());
     }
@@ -109,7 +109,7 @@ public final class KvStateMachine {
         return apply(command, budget);
     }
 
-    /** What a leader decided is nobody's wish. */
+    /** Applies a command that the leader issued itself. It has no caller, so it is not authorized. */
     private Outcome applyOwn(Command command, ResultMemory.Budget budget) {
         try {
             return dispatch(command, budget);
@@ -118,45 +118,45 @@ public final class KvStateMachine {
         }
     }
 
-    /** Users and roles as readers may know them. */
+    /** Returns the published users and roles. Any thread may call it. */
     public AuthState auth() {
         return access.published();
     }
 
     /**
-     * Shows changed users and roles to readers; to be called when what was applied is committed, before its keys are visible:
-     * no one may read what was written after the right to read it went. Returns whether there was such a change.
+     * Publishes changes to users and roles, and returns whether there were any. Call it after the batch is committed
+     * and before its keys become visible, so that a client cannot read data written after its permission was revoked.
      */
     public boolean publishAuth() {
         return access.publish();
     }
 
-    /** The leases; any thread may ask them. */
+    /** Returns the lease table, which any thread may read. */
     public LeaseTable leases() {
         return leases;
     }
 
-    /** The system records; to be published when what was applied is committed. */
+    /** Returns the system records. The caller must publish them after the applied batch is committed. */
     public SystemTable records() {
         return records;
     }
 
-    /** What is there of a backup that is to be loaded, null for nothing. Any thread. */
+    /** Returns the state of the backup that is being staged, or null if there is none. Any thread may call it. */
     public @Nullable Staging staging() {
         return restore.staging();
     }
 
-    /** The SQL databases by id, each with the number of rounds that it has had. The apply thread's. */
+    /** Returns the number of commit groups of each SQL database, by database id. Apply thread only. */
     public SortedMap<Long, Long> sqlRounds() {
         return rounds.counts();
     }
 
-    /** Another number after SQL databases were made or dropped. The apply thread's. */
+    /** Returns a counter that changes whenever an SQL database is created or dropped. Apply thread only. */
     public long sqlChanges() {
         return rounds.changes();
     }
 
-    /** The running hash of everything applied so far, to be stored with it. */
+    /** Returns the running hash of everything applied so far, which must be stored with the state. */
     public long stateHash() {
         return hash.value();
     }
@@ -228,7 +228,7 @@ public final class KvStateMachine {
     private Outcome checkpoint(Command.LeaseCheckpoint checkpoint) {
         List<Lease> changed = new ArrayList<>(checkpoint.leases().size());
         for (Command.LeaseCheckpoint.Remaining remaining : checkpoint.leases()) {
-            // A lease may have been revoked since its leader looked; that is nobody's mistake.
+            // The lease may have been revoked since the checkpoint was proposed; that is not an error.
             Lease lease = leases.checkpoint(remaining.id(), remaining.remainingSeconds());
             if (lease != null) {
                 leaseStore.saveLease(lease);
@@ -265,7 +265,7 @@ public final class KvStateMachine {
 
     private void change(SystemTxn.Change change) {
         if (change.value() == null && records.versionOf(change.name()) == 0) {
-            return; // nothing goes
+            return; // nothing to delete
         }
         SystemRecord written = records.change(change);
         if (written == null) {

@@ -3,10 +3,11 @@ package io.quorlite.statemachine;
 import io.quorlite.lease.Lease;
 
 /**
- * The storage port for leases: rows that are written with the history, in the same database transaction. Writer only.
+ * The storage interface for leases, which are written in the same database transaction as the history. Writer thread
+ * only.
  */
 public interface LeaseStore {
-    /** Writes the row of a lease, in place of one it may have. */
+    /** Inserts or replaces the row of a lease. */
     void saveLease(Lease lease);
 
     /** Deletes the row of a lease. */

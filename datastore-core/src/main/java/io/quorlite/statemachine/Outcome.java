@@ -27,7 +27,7 @@ public sealed interface Outcome
                 Outcome.Denied,
                 Outcome.Refused {
 
-    /** The changes of keys, in revision order, without the versions before. */
+    /** Returns the key changes in revision order, without previous versions. */
     default List<KeyEvent> events() {
         return List.of();
     }
@@ -41,64 +41,67 @@ public sealed interface Outcome
     record LeaseGranted(Lease lease) implements Outcome {}
 
     /**
-     * A lease is gone, and with it its keys.
+     * A lease was revoked and its keys were deleted.
      *
      * @param revision the store's main revision afterwards
      */
     record LeaseRevoked(long id, long revision, @Override List<KeyEvent> events) implements Outcome {}
 
     /**
-     * Remaining times were recorded.
+     * The remaining times of leases were checkpointed.
      *
-     * @param leases those that were still there, as they are now
+     * @param leases the updated leases, without those that no longer exist
      */
     record LeasesCheckpointed(List<Lease> leases) implements Outcome {}
 
     /**
-     * The history is compacted.
+     * The history was compacted.
      *
-     * @param compactRevision up to which
+     * @param compactRevision the new compacted revision
      * @param revision the store's main revision
      */
     record Compacted(long compactRevision, long revision) implements Outcome {}
 
     /**
-     * A change of system records was decided.
+     * A transaction on system records was evaluated.
      *
      * @param applied whether its conditions held; if not, nothing was changed
      */
     record SystemWritten(boolean applied) implements Outcome {}
 
     /**
-     * A step of a restore came.
+     * A restore step was processed.
      *
-     * @param taken whether it followed the one before; if not, nothing was changed
+     * @param taken whether the step was valid at this point of the restore; if not, nothing was changed
      */
     record Staged(boolean taken) implements Outcome {}
 
     /**
-     * The data of a backup takes the place of all keys and leases with the end of this entry.
+     * The staged backup replaces all keys and leases at the end of this log entry.
      *
-     * @param revision of the store from then on
+     * @param revision the store's revision after the restore
      */
     record Loading(long revision) implements Outcome {}
 
     /**
-     * A user is known by a token.
+     * A login token was registered for a user.
      *
-     * @param token its hash
+     * @param token the hash of the token
      */
     record LoggedIn(Caller.User user, Bytes token) implements Outcome {}
 
-    /** A round of an SQL database has its place in the log. What it does there is for that database to say. */
+    /**
+     * A commit group of an SQL database was ordered in the log. That database applies it separately and determines its
+     * effect.
+     */
     record RoundOrdered(SqlRound round) implements Outcome {}
 
-    /** Whom the command came from may not do that; nothing was changed. */
+    /** The caller was not authorized; nothing was changed. */
     record Denied(AuthException reason) implements Outcome {}
 
     /** The command was bound to another term; nothing was changed. */
     record Overtaken() implements Outcome {}
 
-    /** Nothing was changed. */
+    /** The command was rejected; nothing was changed. */
     record Refused(MvccException reason) implements Outcome {}
 }

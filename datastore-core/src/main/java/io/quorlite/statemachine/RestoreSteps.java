@@ -5,15 +5,18 @@ import io.quorlite.mvcc.KeySpace;
 import io.quorlite.mvcc.Revision;
 import org.jspecify.annotations.Nullable;
 
-/** Takes the steps of a restore in their order; those that do not follow do nothing. Belongs to the apply thread. */
+/** Applies the steps of a restore. A step that is out of order has no effect. Used only by the apply thread. */
 final class RestoreSteps {
-    /** The rest of an entry comes after the decision, and still writes to the old data. */
+    /**
+     * The minimum gap between the current and the restored revision. Later commands in the log entry of the load step
+     * still write to the old data.
+     */
     private static final long REVISIONS_LEFT_MIN = 1 << 20;
 
     private final StagingStore store;
     private final KeySpace keys;
     private final StateHash hash;
-    private volatile @Nullable Staging staging; // others look how far it is
+    private volatile @Nullable Staging staging; // other threads read the progress
 
     RestoreSteps(StagingStore store, KeySpace keys, StateHash hash) {
         this.store = store;
@@ -29,7 +32,7 @@ final class RestoreSteps {
     Outcome apply(RestoreStep step) {
         Staging before = staging;
         if (before != null && before.isDecided()) {
-            return new Outcome.Staged(false); // in what is left of the entry that decided it
+            return new Outcome.Staged(false); // the load step came earlier in this same log entry
         }
         if (step instanceof RestoreStep.Begin begin) {
             return begin(begin);
@@ -55,7 +58,7 @@ final class RestoreSteps {
         }
         Staging begun = Staging.of(begin.id(), begin.bytes());
         if (staging != null && staging.id() == begin.id()) {
-            return new Outcome.Staged(begun.equals(staging)); // it comes again, and pieces may have followed
+            return new Outcome.Staged(begun.equals(staging)); // a duplicate; keep any chunks staged since
         }
         store.beginStaging(begun);
         staging = begun;

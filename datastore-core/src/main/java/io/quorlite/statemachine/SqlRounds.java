@@ -11,17 +11,22 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which SQL databases there are, and how many rounds each has had: so many its own file must have, too. What a round does is that
- * file's affair. Belongs to the apply thread.
+ * Tracks which SQL databases exist and how many commit groups each has in the log, which is the count that its own file
+ * must reach. It does not apply the commit groups. Used only by the apply thread.
  */
 final class SqlRounds {
     private final SystemStore store;
     private final StateHash hash;
-    private final TreeMap<String, Long> ids = new TreeMap<>(); // by the name of the record
-    private final TreeMap<Long, Long> counts = new TreeMap<>(); // by id
+    private final TreeMap<String, Long> ids = new TreeMap<>(); // database id by record name
+    private final TreeMap<Long, Long> counts = new TreeMap<>(); // commit group count by database id
     private long changes;
 
-    /** @param records as stored; the counts are taken from them, for they change too often to be shown */
+    /**
+     * Loads the databases and their counts.
+     *
+     * @param records the stored system records; the count records are removed from this table, because they change too
+     *     often to be published
+     */
     SqlRounds(SystemStore store, SystemTable records, StateHash hash) {
         this.store = store;
         this.hash = hash;
@@ -39,19 +44,19 @@ final class SqlRounds {
         records.publish();
     }
 
-    /** How many rounds each database has had, by id. */
+    /** Returns the number of commit groups of each database, by id. */
     SortedMap<Long, Long> counts() {
         return new TreeMap<>(counts);
     }
 
-    /** How often databases were made or dropped since the start. */
+    /** Returns how often a database was created or dropped since this instance was created. */
     long changes() {
         return changes;
     }
 
     Outcome order(SqlRound round) {
         Long count = counts.get(round.database());
-        if (count != null && round.sequence() == count + 1) { // else it does nothing
+        if (count != null && round.sequence() == count + 1) { // otherwise the commit group is a no-op
             counts.put(round.database(), round.sequence());
             store.saveRecord(new SystemRecord(DatabaseRecord.countOf(round.database()), Bytes.EMPTY, round.sequence()));
             hash.round(round.database(), round.sequence(), round.resultHash());

@@ -4,27 +4,28 @@ import io.quorlite.mvcc.Bytes;
 import java.util.zip.CRC32C;
 
 /**
- * What is there of a backup on its way into the running cluster.
+ * The progress of staging a backup for a restore into the running cluster.
  *
- * @param id of the restore
- * @param bytes how long the whole is
- * @param staged how much of it is there
- * @param hash of that
- * @param revision that the cluster goes on from with the backup's data; 0 while it has not been told to load it
+ * @param id the id of the restore
+ * @param bytes the total size of the backup
+ * @param staged the number of bytes staged so far
+ * @param hash the hash of the staged chunks
+ * @param revision the revision from which the cluster continues after the restore; 0 until the backup is marked for
+ *     loading
  */
 public record Staging(long id, long bytes, long staged, long hash, long revision) {
     public static Staging of(long id, long bytes) {
         return new Staging(id, bytes, 0, 0, 0);
     }
 
-    /** The same with one more piece. */
+    /** Returns the state after one more chunk has been staged. */
     public Staging with(Bytes piece) {
         CRC32C crc = new CRC32C();
         crc.update(piece.unsafeArray());
         return new Staging(id, bytes, staged + piece.length(), StateHash.chained(hash, crc.getValue()), revision);
     }
 
-    /** The same, to be loaded. */
+    /** Returns a copy that is marked for loading at {@code newRevision}. */
     Staging decided(long newRevision) {
         return new Staging(id, bytes, staged, hash, newRevision);
     }
@@ -33,7 +34,7 @@ public record Staging(long id, long bytes, long staged, long hash, long revision
         return staged == bytes;
     }
 
-    /** Whether it is to take the place of the data. */
+    /** Returns whether the backup is marked for loading, so that it will replace the store's data. */
     public boolean isDecided() {
         return revision != 0;
     }

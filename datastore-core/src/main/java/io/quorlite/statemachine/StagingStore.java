@@ -4,37 +4,37 @@ import io.quorlite.mvcc.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The storage port for a backup on its way into the running cluster: kept with the history, in the same database
- * transactions, so that whoever has the database has as much of the backup. Writer only.
+ * The storage interface for staging a backup during a restore into the running cluster. Chunks are written in the same
+ * database transactions as the history, so every copy of the database includes them. Writer thread only.
  *
- * <p>Once it {@link Staging#isDecided}, the data is replaced by it when the store is opened next; whoever commits that
- * opens it again at once.
+ * <p>After the backup is marked for loading ({@link Staging#isDecided}), it replaces the data when the store is next
+ * opened. The caller that commits the mark must reopen the store immediately.
  */
 public interface StagingStore {
-    /** For stores that take no backup. */
+    /** An implementation for stores that do not support restores. */
     StagingStore NONE = new StagingStore() {};
 
-    /** What is there, null for nothing. */
+    /** Returns the state of the staged backup, or null if there is none. */
     default @Nullable Staging staging() {
         return null;
     }
 
-    /** Forgets what is there, and keeps {@code staging} from now on. */
+    /** Discards any staged backup and starts a new one with the state {@code staging}. */
     default void beginStaging(Staging staging) {
         throw new UnsupportedOperationException();
     }
 
-    /** Adds a piece at {@code offset}, and keeps what is there with it. */
+    /** Stores a chunk at {@code offset}, together with the new state {@code after}. */
     default void stage(long offset, Bytes piece, Staging after) {
         throw new UnsupportedOperationException();
     }
 
-    /** Keeps that the backup is to be loaded. */
+    /** Marks the staged backup for loading. */
     default void decideStaging(Staging decided) {
         throw new UnsupportedOperationException();
     }
 
-    /** Forgets what is there. */
+    /** Discards the staged backup. */
     default void dropStaging() {
         throw new UnsupportedOperationException();
     }

@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * A running hash of everything applied: each change is folded into the hash of all changes before. Two replicas that
- * differ at an applied index have applied different things. It finds mistakes and rotten memory, it does not withstand
- * an adversary. Not thread-safe.
+ * A running hash of everything applied: each change is folded into the hash of all earlier changes. Replicas whose
+ * hashes differ at the same applied index have diverged. It detects bugs and memory corruption, but is not
+ * cryptographic. Not thread-safe.
  */
 final class StateHash {
     private static final int PUT = 1;
@@ -90,7 +90,7 @@ final class StateHash {
     private void event(KeyEvent event) {
         KeyValue kv = event.kv();
         crc.reset();
-        // The length parts key from value, the rest are numbers of fixed width.
+        // The key length delimits key and value; all other fields have a fixed width.
         buffer.clear()
                 .putLong(kv.isTombstone() ? DELETE : PUT)
                 .putLong(kv.modRevision())
@@ -116,7 +116,7 @@ final class StateHash {
         value = chained(value, crc.getValue());
     }
 
-    /** The finalizer of SplitMix64 (Steele, Lea, Flood 2014) over the chain and the change's checksum. */
+    /** Combines the running hash with a change's checksum, using the SplitMix64 finalizer (Steele, Lea, Flood 2014). */
     static long chained(long value, long checksum) {
         long z = (value ^ checksum) + 0x9e3779b97f4a7c15L;
         z = (z ^ z >>> 30) * 0xbf58476d1ce4e5b9L;

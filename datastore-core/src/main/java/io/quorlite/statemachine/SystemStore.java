@@ -3,11 +3,11 @@ package io.quorlite.statemachine;
 import io.quorlite.system.SystemRecord;
 
 /**
- * The storage port for system records: rows that are written with the history, in the same
- * database transaction. Writer only.
+ * The storage interface for system records, which are written in the same database transaction as the history. Writer
+ * thread only.
  */
 public interface SystemStore {
-    /** Writes a record, in place of the one of its name. */
+    /** Inserts a record, or replaces the record of the same name. */
     void saveRecord(SystemRecord record);
 
     /** Deletes the record of this name. */

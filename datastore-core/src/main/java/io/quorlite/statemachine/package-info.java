@@ -1,5 +1,6 @@
 /**
- * The deterministic state machine: committed commands in, results and events out, over the storage port.
+ * The deterministic state machine. It applies committed commands through the storage interfaces and produces results
+ * and events.
  */
 @NullMarked
 package io.quorlite.statemachine;

@@ -7,13 +7,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What of the cluster's records goes with the SQL databases in a backup: what they are called, and how many rounds each has had.
- * Stateless.
+ * Selects and restores the system records that describe the SQL databases in a backup: their names and their commit
+ * group counts. Stateless.
  */
 public final class DatabaseBackup {
     private DatabaseBackup() {}
 
-    /** The databases that {@code records} name, by id. */
+    /** Returns the names of the SQL databases in {@code records}, by id. */
     public static SortedMap<Long, String> names(List<SystemRecord> records) {
         TreeMap<Long, String> names = new TreeMap<>();
         for (SystemRecord record : records) {
@@ -25,7 +25,10 @@ public final class DatabaseBackup {
         return names;
     }
 
-    /** How many rounds each database has had by {@code records}, by id; without those that have had none. */
+    /**
+     * Returns the commit group counts in {@code records}, by database id. Databases without any commit group are
+     * omitted.
+     */
     public static SortedMap<Long, Long> rounds(List<SystemRecord> records) {
         TreeMap<Long, Long> rounds = new TreeMap<>();
         for (SystemRecord record : records) {
@@ -38,10 +41,11 @@ public final class DatabaseBackup {
     }
 
     /**
-     * The records that a backup has of those of a store.
+     * Returns the system records that describe the SQL databases in a backup.
      *
-     * @param rounds how many its file of each database has had, by id: copied a little later, it may have more than the store says.
-     *     Others are not in the backup
+     * @param records all system records of the store
+     * @param rounds the commit group count of each database file in the backup, by id. A count may exceed the store's,
+     *     because the files are copied slightly later. Databases that are not listed are left out.
      */
     public static List<SystemRecord> of(List<SystemRecord> records, SortedMap<Long, Long> rounds) {
         List<SystemRecord> kept = new ArrayList<>();
@@ -66,8 +70,8 @@ public final class DatabaseBackup {
     }
 
     /**
-     * How much higher the ids of a backup's databases are where it takes the place of a store's data: ids are never used again,
-     * and so none of its files has the name of one that is there.
+     * Returns the offset that a restore adds to the ids of the backup's databases, which is the last id that the store
+     * has assigned. Ids are never reused, so no restored file gets the name of an existing one.
      */
     public static long shift(List<SystemRecord> former) {
         return former.stream()
@@ -78,11 +82,11 @@ public final class DatabaseBackup {
     }
 
     /**
-     * The records of a store whose data is replaced by a backup's: its own, with the backup's databases in the place of those
-     * that there were. These stay where the backup has none.
+     * Returns the system records that a store has after a restore: its own records, with the backup's SQL databases
+     * replacing the existing ones. If the backup has no SQL databases, the existing ones are kept.
      *
-     * @param former all records of the store
-     * @param backup those of the backup
+     * @param former all system records of the store before the restore
+     * @param backup the system records in the backup
      */
     public static List<SystemRecord> restored(List<SystemRecord> former, List<SystemRecord> backup) {
         SortedMap<Long, String> names = names(backup);

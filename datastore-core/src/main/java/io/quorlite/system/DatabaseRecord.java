@@ -5,37 +5,39 @@ import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
 
 /**
- * The record of a replicated SQL database. The record's value has room for settings, of which there are none yet.
+ * The system record of a replicated SQL database. Its value currently holds only the id, in a format that allows
+ * settings to be added.
  *
- * @param name as clients have it
- * @param id as the log and files have it; never used again, whoever gets the name later
+ * @param name the name that clients use
+ * @param id the id used in the log and in file names; never reused, even for a later database of the same name
  */
 public record DatabaseRecord(String name, long id) {
-    /** The names of these records begin with it. */
+    /** The prefix of the names of database records. */
     public static final String PREFIX = "sql/";
 
     /**
-     * With a database's id in hex the name of the record that counts its rounds by its version, and has no value.
+     * The name prefix of the record that counts a database's commit groups; the database id in hex follows. The count
+     * is stored as the record's version, and the value is empty.
      */
     public static final String COUNT_PREFIX = "sql-rounds/";
 
-    /** The record that has the last id. It stays when databases go. */
+    /** The name of the record that holds the last assigned database id. It remains when databases are dropped. */
     public static final String LAST_ID = "sql-last-id";
 
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,99}");
     private static final String ID = "id=";
 
-    /** Whether a database may have that name. */
+    /** Returns whether {@code name} is a valid database name. */
     public static boolean isName(String name) {
         return NAME.matcher(name).matches();
     }
 
-    /** The name of the record of the database {@code name}. */
+    /** Returns the name of the system record for the database {@code name}. */
     public static String recordOf(String name) {
         return PREFIX + name;
     }
 
-    /** The name of the record that counts the rounds of the database with that id. */
+    /** Returns the name of the system record that counts the commit groups of the database with this id. */
     public static String countOf(long id) {
         return COUNT_PREFIX + Long.toHexString(id);
     }

@@ -9,18 +9,18 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The records, in memory. The state machine changes them; readers see what {@link #publish} last showed, which is
- * called when a batch is committed: nobody may see what a crash could take back.
+ * The in-memory table of system records. The state machine changes it, and readers see the state as of the last
+ * {@link #publish}. That is called after a batch is committed, so readers never see uncommitted changes.
  *
- * <p>Changes and {@link #publish} belong to the apply thread, {@link #get} and {@link #list} to any. A copy is made for
- * each batch that changed something: records are few and change seldom.
+ * <p>Only the apply thread may change and publish; any thread may call {@link #get} and {@link #list}. Publishing
+ * copies the table if it has changed, which is cheap because records are few and rarely change.
  */
 public final class SystemTable {
     private final TreeMap<String, SystemRecord> records = new TreeMap<>();
     private boolean changed;
     private volatile NavigableMap<String, SystemRecord> published = Collections.emptyNavigableMap();
 
-    /** The table of {@code stored} records, published. */
+    /** Creates a table with the {@code stored} records and publishes it. */
     public static SystemTable of(Collection<SystemRecord> stored) {
         SystemTable table = new SystemTable();
         stored.forEach(record -> table.records.put(record.name(), record));
@@ -29,12 +29,12 @@ public final class SystemTable {
         return table;
     }
 
-    /** Whether all conditions hold now, unpublished changes included. */
+    /** Returns whether all conditions hold, taking unpublished changes into account. */
     public boolean holds(List<SystemTxn.Condition> conditions) {
         return conditions.stream().allMatch(condition -> versionOf(condition.name()) == condition.version());
     }
 
-    /** Makes a change; returns the record as it is then, null if there is none. */
+    /** Applies a change and returns the written record, or null for a deletion. */
     public @Nullable SystemRecord change(SystemTxn.Change change) {
         changed = true;
         if (change.value() == null) {
@@ -46,13 +46,13 @@ public final class SystemTable {
         return written;
     }
 
-    /** The record's version, unpublished changes included; 0 if there is none. */
+    /** Returns a record's version, including unpublished changes, or 0 if the record does not exist. */
     public long versionOf(String name) {
         SystemRecord record = records.get(name);
         return record == null ? 0 : record.version();
     }
 
-    /** Shows what was changed to readers. */
+    /** Makes all changes visible to readers. */
     public void publish() {
         if (changed) {
             changed = false;
@@ -60,14 +60,14 @@ public final class SystemTable {
         }
     }
 
-    /** The record as published, null if there is none. */
+    /** Returns the published record with this name, or null if there is none. */
     public @Nullable SystemRecord get(String name) {
         return published.get(name);
     }
 
-    /** The published records whose names begin with {@code prefix}, by name. */
+    /** Returns the published records whose names start with {@code prefix}, sorted by name. */
     public List<SystemRecord> list(String prefix) {
-        // Names are ASCII, so nothing that begins with the prefix is above it with this character behind it.
+        // Names are ASCII, so every name with this prefix sorts below prefix + Character.MAX_VALUE.
         SortedMap<String, SystemRecord> range = published.subMap(prefix, prefix + Character.MAX_VALUE);
         return List.copyOf(range.values());
     }

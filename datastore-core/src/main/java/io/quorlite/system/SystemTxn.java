@@ -5,8 +5,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes of records that happen together, if all conditions hold, or not at all. At most {@link #CHANGES_MAX} of
- * each; no name is changed twice.
+ * A conditional transaction on system records: all changes are applied atomically if all conditions hold. It has at
+ * most {@link #CHANGES_MAX} conditions and at most as many changes, and changes no record twice.
  */
 public record SystemTxn(List<Condition> conditions, List<Change> changes) {
     public static final int CHANGES_MAX = 128;
@@ -25,7 +25,7 @@ public record SystemTxn(List<Condition> conditions, List<Change> changes) {
         }
     }
 
-    /** A record has this version; 0: there is none of this name. */
+    /** The condition that a record has this version. Version 0 means that the record does not exist. */
     public record Condition(String name, long version) {
         public Condition {
             requireName(name);
@@ -35,7 +35,7 @@ public record SystemTxn(List<Condition> conditions, List<Change> changes) {
         }
     }
 
-    /** A record gets this value, or goes where it is null. */
+    /** A change that writes a record, or deletes it if {@code value} is null. */
     public record Change(String name, @Nullable Bytes value) {
         public Change {
             requireName(name);
@@ -45,7 +45,7 @@ public record SystemTxn(List<Condition> conditions, List<Change> changes) {
         }
     }
 
-    /** Writes a record whatever it was before. */
+    /** Returns a transaction that writes a record unconditionally. */
     public static SystemTxn put(String name, Bytes value) {
         return new SystemTxn(List.of(), List.of(new Change(name, value)));
     }

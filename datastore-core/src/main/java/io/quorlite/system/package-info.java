@@ -1,4 +1,7 @@
-/** Replicated records of the cluster itself, beside the key space: what they are and how they change. Pure. */
+/**
+ * System records: replicated cluster metadata that is stored separately from the key space, and the transactions that
+ * change it. Does no I/O.
+ */
 @NullMarked
 package io.quorlite.system;
 

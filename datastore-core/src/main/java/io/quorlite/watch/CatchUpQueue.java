@@ -8,13 +8,18 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whose turn it is to catch up. Streams take turns, and so do the watches of a stream; a stream whose sink
- * is not ready has no turn and is put back by {@link #offer} when it is. Holds no events, only who needs
- * them. Guarded by the hub's lock.
+ * Schedules catch-up reads for lagging watches, round-robin among streams and among the watches of a stream. A stream
+ * whose sink is not ready leaves the queue, and {@link #offer} puts it back when it is ready. The queue holds no
+ * events. Guarded by the hub's lock.
  *
- * <p>Invariant, for each stream: if it has a watch that waits for a turn, then it is in {@link #turns}; or a round that
- * it began is under way, and its finish offers it again, so that no stream has two turns at a time; or its sink was not
- * ready when last asked, and the sink's owner calls {@link WatchStream#sinkReady} when it is.
+ * <p>Invariant: if a stream has a watch that is waiting to catch up, one of the following holds.
+ *
+ * <ul>
+ *   <li>The stream is in {@link #turns}.
+ *   <li>A catch-up round for the stream is in flight and will offer it again when it finishes, so a stream never starts
+ *       two rounds at once.
+ *   <li>Its sink was not ready at the last check, and the sink's owner will call {@link WatchStream#sinkReady}.
+ * </ul>
  */
 final class CatchUpQueue {
     private final WatchLimits limits;
@@ -24,7 +29,10 @@ final class CatchUpQueue {
         this.limits = limits;
     }
 
-    /** Gives {@code stream} a turn if it needs one and has none, at the end. */
+    /**
+     * Appends {@code stream} to the queue, if it is absent, has a waiting watch and is ready. Removes a stream that has
+     * no waiting watch, is closed or is not ready.
+     */
     void offer(HubStream stream) {
         if (stream.hasWaiting() && !stream.isClosed() && stream.isReady()) {
             turns.add(stream);
@@ -42,9 +50,9 @@ final class CatchUpQueue {
     }
 
     /**
-     * The next round, or null where nobody waits. The watch whose turn it is says where the batch begins;
-     * others join whose next revision lies in the stretch that one batch may cover, of its stream first and
-     * then of the streams next in turn.
+     * Returns the next catch-up round, or null if no watch is waiting. The first waiting watch of the first stream
+     * determines where the batch starts. Other watches join if their next revision is within the span of one batch:
+     * first those of the same stream, then those of the following streams.
      */
     @Nullable CatchUpRound next(long revision) {
         if (turns.isEmpty()) {
@@ -76,7 +84,10 @@ final class CatchUpQueue {
         throw new IllegalStateException("a stream without waiting watches has a turn");
     }
 
-    /** Takes the fitting watches among the first {@code looks} of {@code stream}; returns how many looks are left. */
+    /**
+     * Examines up to {@code looks} waiting watches of {@code stream} and chooses those whose next revision is between
+     * {@code from} and {@code to}. Returns how many more may be examined.
+     */
     private static int choose(HubStream stream, long from, long to, int looks, List<Watcher> chosen) {
         int left = looks;
         int before = chosen.size();

@@ -10,21 +10,22 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One bounded batch of the history, read for several watchers whose next revisions lie close together. Made and
- * finished under the hub's lock, read without it: the watchers are {@link Watcher.State#READING} meanwhile, so that
- * their next revision stands still; whether they still exist is looked at when the round is finished.
+ * One bounded read of the history, shared by watchers whose next revisions are close together. It is created and
+ * finished under the hub's lock, but reads without the lock. Meanwhile its watchers are {@link Watcher.State#READING},
+ * so their next revisions do not change. Cancellations are checked when the round finishes.
  *
- * @param watchers in the order of their turns
- * @param through the hub's revision when the round was made, which is how far it may read
+ * @param watchers in queue order
+ * @param through the hub's revision when the round was created, which is the last revision that it may read
  */
 record CatchUpRound(List<Watcher> watchers, long through) {
     /**
-     * What a round found.
+     * The result of a catch-up round.
      *
-     * @param events for each watcher that has any
+     * @param events the events for each watcher that has any
      * @param through the last main revision covered
-     * @param compactRevision as of after the read; what is below may be incomplete
-     * @param previousExceeded whether events of revision {@code through} lack previous versions, which exceeded their limit
+     * @param compactRevision the compacted revision after the read; events below it may be incomplete
+     * @param previousExceeded whether events of revision {@code through} lack previous versions, which exceeded their
+     *     limit
      */
     record Outcome(
             Map<Watcher, List<WatchEvent>> events, long through, long compactRevision, boolean previousExceeded) {}
@@ -50,14 +51,14 @@ record CatchUpRound(List<Watcher> watchers, long through) {
         Map<WatcherGroup, List<WatchEvent>> matches = new LinkedHashMap<>();
         Covered covered = match(index, batch, history, limits, matches);
         Map<Watcher, List<WatchEvent>> events = distribute(matches);
-        // Last of all: rows go only after the compacted revision has risen, so what was read before is complete if it
-        // has not.
+        // Read the compacted revision last. It rises before any row is deleted, so the events at or above it are
+        // complete.
         return new Outcome(events, covered.through(), history.compactRevision(), covered.previousExceeded());
     }
 
     /**
-     * Matches one main revision after the other, until the versions before them are as many bytes as a batch may have:
-     * small changes and deletions may have replaced large values.
+     * Matches events to watchers, one main revision at a time. It stops when the loaded previous versions reach the
+     * batch's byte limit, because small puts and deletions may have replaced large values.
      *
      * @return the last main revision covered
      */

@@ -7,13 +7,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Sorts events to the groups that want them. Stateless. */
+/** Matches events to the watcher groups that want them. Stateless. */
 final class EventMatcher {
     private EventMatcher() {}
 
     /**
-     * The events of each group that wants any, in the order given. There is one {@link WatchEvent} for each event,
-     * whoever shares it; the version before is looked up once, and only if a member of a matched group wants it.
+     * Returns the matching events of each group that has any, in the given order. All groups share one
+     * {@link WatchEvent} per event. The previous version is loaded at most once, and only if a matching watcher
+     * requested it.
      */
     static Map<WatcherGroup, List<WatchEvent>> match(
             WatcherIndex index, List<KeyEvent> events, PreviousVersions previous) {
@@ -22,7 +23,7 @@ final class EventMatcher {
         return matches;
     }
 
-    /** The same, added to what earlier events gave. */
+    /** Appends each event to the lists in {@code matches} of the groups that want it. */
     static void match(
             WatcherIndex index,
             List<KeyEvent> events,

@@ -11,8 +11,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One client stream: its ids, its watches, and the queue of those that lag. The methods of {@link WatchStream} go to
- * the hub, which takes its lock; all others are the hub's and called under that lock.
+ * One client stream with its watch ids, its watches and its queue of lagging watches. The {@link WatchStream} methods
+ * delegate to the hub, which takes its lock. Only the hub calls the other methods, with the lock held.
  */
 final class HubStream implements WatchStream {
     private final WatchHub hub;
@@ -21,12 +21,12 @@ final class HubStream implements WatchStream {
     private final Map<Long, Watcher> watchers = new HashMap<>();
 
     /**
-     * Watches that ended by compaction and whose cancellation, which clients send all the
-     * same, is still to be answered.
+     * The ids of watches that were ended by a compaction. Clients still send a cancel request for them, which needs a
+     * response.
      */
     private final Set<Long> compacted = new HashSet<>();
 
-    /** Watches that are lagging or being read for, in the order of their turns. */
+    /** The watches in state LAGGING or READING, in catch-up order. */
     private final Set<Watcher> lagging = new LinkedHashSet<>();
 
     private int reading;
@@ -34,7 +34,7 @@ final class HubStream implements WatchStream {
     private long nextId;
     private boolean closed;
 
-    /** What the sink threw, after which it gets nothing more but {@link #fail}. */
+    /** The exception that the sink threw, if any. A broken sink receives nothing more except the {@link #fail} call. */
     private @Nullable Throwable broken;
 
     HubStream(WatchHub hub, WatchSink sink, WatchRights rights) {
@@ -72,7 +72,7 @@ final class HubStream implements WatchStream {
         return rights;
     }
 
-    /** Takes the id asked for, or the next free one counting up from 0, as etcd does. */
+    /** Returns the requested id or, if that is 0, the next free id counting up from 0, as etcd does. */
     long takeId(long wanted) {
         if (wanted != 0) {
             return wanted;
@@ -116,13 +116,13 @@ final class HubStream implements WatchStream {
         return compacted.remove(id);
     }
 
-    /** Moves {@code watcher} from one state to another, keeping the counts and the queue right. */
+    /** Changes the state of {@code watcher} and updates the counters and the lagging queue. */
     void move(Watcher watcher, Watcher.State to) {
         Watcher.State from = watcher.state;
         live += count(to, Watcher.State.LIVE) - count(from, Watcher.State.LIVE);
         reading += count(to, Watcher.State.READING) - count(from, Watcher.State.READING);
         if (to == Watcher.State.LAGGING || to == Watcher.State.READING) {
-            lagging.add(watcher); // keeps its turn if it has one
+            lagging.add(watcher); // keeps its position if it is already queued
         } else {
             lagging.remove(watcher);
         }
@@ -133,13 +133,13 @@ final class HubStream implements WatchStream {
         return state == counted ? 1 : 0;
     }
 
-    /** Gives {@code watcher}, which is lagging, the last turn. */
+    /** Moves a lagging {@code watcher} to the end of the queue. */
     void yieldTurn(Watcher watcher) {
         lagging.remove(watcher);
         lagging.add(watcher);
     }
 
-    /** Lagging watches in turn, those being read for among them. */
+    /** Returns the lagging watches in catch-up order, including those with a read in flight. */
     Set<Watcher> lagging() {
         return lagging;
     }
@@ -148,7 +148,7 @@ final class HubStream implements WatchStream {
         return lagging.size() > reading;
     }
 
-    /** Whether there is a watch and every one is live. */
+    /** Returns whether the stream has at least one watch and all its watches are live. */
     boolean isAllLive() {
         return live > 0 && live == watchers.size();
     }
@@ -197,7 +197,7 @@ final class HubStream implements WatchStream {
         end(sink::closed, reason);
     }
 
-    /** Nothing more will come, which the sink is told last. */
+    /** Closes the stream and sends the sink its final notification. */
     private void end(Consumer<Throwable> last, Throwable why) {
         if (closed) {
             return;
@@ -205,7 +205,7 @@ final class HubStream implements WatchStream {
         closed = true;
         try {
             last.accept(why);
-        } catch (RuntimeException | Error e) { // a watcher's, which must not keep the store from closing
+        } catch (RuntimeException | Error e) { // a faulty sink must not keep the store from closing
             why.addSuppressed(e);
         }
     }

@@ -7,9 +7,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Values by distinct key range, found by a key that lies inside: an AVL tree ordered by start and then end, where each
- * node knows the furthest end below it (Cormen et al., Introduction to Algorithms, "Interval trees"). A look-up costs
- * O(log n) for each range found, whatever the number of ranges that do not hold the key. Not thread-safe.
+ * A map from key ranges to values that finds all ranges containing a key. It is an AVL tree ordered by range start and
+ * then end, in which each node stores the greatest end in its subtree (Cormen et al., Introduction to Algorithms,
+ * "Interval trees"). A lookup costs O(log n) per matching range. Not thread-safe.
  */
 final class IntervalTree<T> {
     private static final class Node<T> {
@@ -22,7 +22,7 @@ final class IntervalTree<T> {
 
         int height = 1;
 
-        /** The furthest end in this subtree; null where a range has no end. */
+        /** The greatest range end in this subtree; null if any range in it is unbounded. */
         @Nullable Bytes furthestEnd;
 
         Node(KeyRange range, T value) {
@@ -34,7 +34,7 @@ final class IntervalTree<T> {
 
     private @Nullable Node<T> root;
 
-    /** The value of exactly {@code range}, or null. */
+    /** Returns the value for exactly {@code range}, or null if there is none. */
     @Nullable T get(KeyRange range) {
         Node<T> node = root;
         while (node != null) {
@@ -47,7 +47,7 @@ final class IntervalTree<T> {
         return null;
     }
 
-    /** The value of exactly {@code range}, made where it is missing. */
+    /** Returns the value for exactly {@code range}, creating it if it is absent. */
     T computeIfAbsent(KeyRange range, Supplier<T> absent) {
         T known = get(range);
         if (known != null) {
@@ -62,7 +62,7 @@ final class IntervalTree<T> {
         root = remove(root, range);
     }
 
-    /** Calls {@code visitor} with the value of each range that holds {@code key}, in the order of their starts. */
+    /** Calls {@code visitor} with the value of each range that contains {@code key}, ordered by range start. */
     void visit(Bytes key, Consumer<T> visitor) {
         visit(root, key, visitor);
     }

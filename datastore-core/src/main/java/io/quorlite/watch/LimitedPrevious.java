@@ -37,7 +37,9 @@ final class LimitedPrevious implements PreviousVersions {
         return exceeded;
     }
 
-    /** Returns whether the watcher wants a previous version that one of its events of {@code mainRevision} lacks. */
+    /**
+     * Returns whether the watcher requested previous versions and one of its events at {@code mainRevision} lacks one.
+     */
     static boolean isIncomplete(Watcher watcher, List<WatchEvent> events, long mainRevision) {
         return watcher.request.prevKv()
                 && events.stream()

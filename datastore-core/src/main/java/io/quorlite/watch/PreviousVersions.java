@@ -8,11 +8,11 @@ import org.jspecify.annotations.Nullable;
 @FunctionalInterface
 public interface PreviousVersions {
     /**
-     * The version of {@code key} alive at main revision {@code mainRevision - 1}; null where the key was absent then.
+     * Returns the version of {@code key} at main revision {@code mainRevision - 1}, or null if the key did not exist.
      *
-     * <p>For {@link WatchHub#publish} it must be found even where a compaction of the same batch has passed it: rows
-     * may go only after the events that replaced them were published. For a {@link WatchHistory} it is null below the
-     * compacted revision, as in etcd.
+     * <p>When used by {@link WatchHub#publish}, it must find the version even if a compaction in the same batch
+     * superseded it; rows may be deleted only after the events that replaced them were published. A
+     * {@link WatchHistory} returns null below the compacted revision, as etcd does.
      */
     @Nullable KeyValue before(Bytes key, long mainRevision);
 }

@@ -5,8 +5,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An event that many watchers share. The protocol's face keeps its encoding here, so that it is made once for all of
- * them. Thread-safe: two threads may encode at the same time, and either result serves.
+ * An event that is shared by all watchers that receive it. It caches the protocol layer's encoding, so the event is
+ * encoded only once. Thread-safe: if two threads encode concurrently, either result may be kept.
  */
 public final class WatchEvent {
     private final KeyEvent event;
@@ -17,13 +17,16 @@ public final class WatchEvent {
         this.event = event;
     }
 
-    /** The event; its {@code prevKv} is filled where any watcher that shares it asked for one. */
+    /** Returns the event. Its {@code prevKv} is filled in if any watcher that shares it requested previous versions. */
     public KeyEvent event() {
         return event;
     }
 
-    /** The event's encoding without or with the version before it, made by {@code encoder} the first time. */
-    @SuppressWarnings("unchecked") // one face, one type of encoding
+    /**
+     * Returns the cached encoding of the event, with or without its previous version. The first call computes it with
+     * {@code encoder}.
+     */
+    @SuppressWarnings("unchecked") // all callers use the same encoding type
     public <T> T encoded(boolean withPrevKv, Function<KeyEvent, T> encoder) {
         Object known = withPrevKv ? encodedWithPrevKv : encoded;
         if (known == null) {
@@ -38,7 +41,7 @@ public final class WatchEvent {
         return (T) known;
     }
 
-    /** As messages and logs show it. */
+    /** Returns a short description for messages and logs. */
     @Override
     public String toString() {
         return event.toString();

@@ -4,26 +4,27 @@ import io.quorlite.mvcc.Bytes;
 import java.util.function.Predicate;
 
 /**
- * The past, as watchers that catch up read it: a port that the facade puts on the database. Thread-safe; called on the
- * hub's executor, where it may block, except for {@link #compactRevision}, which is called under the hub's lock.
+ * The interface through which lagging watchers read past events; the datastore implements it on the database.
+ * Thread-safe. Methods are called on the hub's executor and may block, except for {@link #compactRevision}, which is
+ * also called under the hub's lock.
  *
- * <p>What the hub relies on: a revision that was published is in the history before {@link WatchHub#publish} is called
- * with it; and {@link #compactRevision} rises before any row that the compaction makes superfluous goes. So rows read
- * from a revision on are complete if that revision is not below the compacted one <em>after</em> they were read.
+ * <p>The hub relies on two guarantees. A revision is in the history before it is passed to {@link WatchHub#publish},
+ * and {@link #compactRevision} rises before a compaction deletes any row. A read is therefore complete if its start
+ * revision is not below the compacted revision <em>after</em> the read.
  */
 public interface WatchHistory extends PreviousVersions {
     /**
      * Reads the events of the keys that {@code wanted} accepts, from main revision {@code fromMain} through
-     * {@code toMain}. Stops early, always between two main revisions, when the events found come from
-     * {@code revisionsMax} main revisions or hold {@code bytesMax} bytes of keys and values, or when it has
-     * scanned enough for one turn. At least revision {@code fromMain} is covered, however large it is.
-     * {@code prevKv} of the events is not needed.
+     * {@code toMain}. It stops early, always between two main revisions, when the events span {@code revisionsMax} main
+     * revisions or hold {@code bytesMax} bytes of keys and values, or when it reaches its own scan limit. It always
+     * covers at least {@code fromMain}, however large that revision is. The events need not have {@code prevKv}.
      */
     WatchBatch read(long fromMain, long toMain, Predicate<Bytes> wanted, int revisionsMax, long bytesMax);
 
     /**
-     * The revision last compacted to, -1 if never. At that revision itself each key's last event, a deletion too, is
-     * still there; of a key that one transaction wrote twice the event before may be gone, as in etcd.
+     * Returns the compacted revision, or -1 if there was no compaction. Each key's last event at that revision is still
+     * available, even if it is a deletion. As in etcd, an earlier event for the same key in that transaction may be
+     * gone.
      */
     long compactRevision();
 }

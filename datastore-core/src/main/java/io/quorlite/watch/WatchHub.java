@@ -11,29 +11,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The watches of a node. The writer publishes each main revision; live watches get its events at once, others catch up
- * from the history on an executor and then join. {@code DESIGN.md} beside this class says why it is as it is.
+ * Manages all watches of a node. The apply thread publishes each main revision. Live watches receive its events
+ * immediately; lagging watches catch up from the history on an executor and then become live. {@code DESIGN.md} in this
+ * package explains the design.
  *
- * <p>Thread-safe. One lock guards all state, {@link WatchTable}; every message is handed to its sink under that lock,
- * which makes each stream one FIFO, events and progress alike. No method blocks for longer than another holds the lock,
- * and none holds it while the history is read:
+ * <p>Thread-safe. One lock guards all state, which is in {@link WatchTable}. Every message is passed to its sink under
+ * that lock, so events and progress notifications form one FIFO per stream. Methods block only to acquire the lock,
+ * which is never held while the history is read.
  *
  * <ol>
- *   <li>The writer commits revision r to the database, then calls {@link #publish}, then lets readers see
- *       r. Under the lock the events are queued in the sinks of all live watches that want them, and only then
- *       does the hub's revision become r. So whoever sees r, by reading or by a progress message, has r's
- *       events before it in its stream.
- *   <li>A watch whose sink is not ready gets nothing and is lagging from r on. Nothing is buffered for it: the
- *       history is the buffer. When its sink is ready, it takes its turn.
- *   <li>A round takes the lock to choose watches and note the hub's revision h; reads without the lock from
- *       the history, which holds everything up to h; and takes the lock again to send what it read. A watch
- *       that has then been sent everything up to the hub's revision, which cannot move meanwhile, joins the
- *       live ones: no gap, no duplicate.
+ *   <li>The apply thread commits revision r, calls {@link #publish}, and then makes r visible to readers. Under the
+ *       lock, the events are queued for all matching live watches before the hub's revision becomes r. So r's events
+ *       are already in the stream when a client sees r in a read or a progress notification.
+ *   <li>A watch whose sink is not ready receives nothing and lags from r on. Nothing is buffered for it, because the
+ *       history has its events. It is scheduled for catch-up when its sink is ready.
+ *   <li>A catch-up round chooses watches and notes the hub's revision h under the lock, reads the history up to h
+ *       without the lock, and sends the events under the lock. A watch that has then received everything up to the
+ *       hub's current revision becomes live under the same lock, so it has no gap and no duplicate.
  * </ol>
  *
- * <p>Sinks must not call back into the hub, but for {@link WatchStream#close} from {@code fail} or {@code closed}. The
- * executor must not run tasks in the thread that submits them; it gets at most {@link WatchLimits#catchUpRoundsMax} at
- * a time.
+ * <p>Sinks must not call back into the hub, except for {@link WatchStream#close} from {@code fail} or {@code closed}.
+ * The executor must not run tasks on the submitting thread; it gets at most {@link WatchLimits#catchUpRoundsMax} tasks
+ * at a time.
  */
 public final class WatchHub {
     private static final Logger LOG = LoggerFactory.getLogger(WatchHub.class);
@@ -44,7 +43,11 @@ public final class WatchHub {
     private final ReentrantLock lock = new ReentrantLock();
     private final WatchTable table; // guarded by lock
 
-    /** @param revision the store's main revision, from which on revisions will be published */
+    /**
+     * Creates a hub without streams.
+     *
+     * @param revision the store's current main revision; publishing starts with the next one
+     */
     public WatchHub(WatchHistory history, Executor executor, WatchLimits limits, long revision) {
         this.history = history;
         this.executor = executor;
@@ -57,7 +60,10 @@ public final class WatchHub {
         return open(sink, WatchRights.ALL);
     }
 
-    /** The same for a client who may not watch everything, or not for ever: see {@link #rightsChanged}. */
+    /**
+     * Opens a stream whose watches are authorized by {@code rights}, when they are created and again on
+     * {@link #rightsChanged}.
+     */
     public WatchStream open(WatchSink sink, WatchRights rights) {
         HubStream stream = new HubStream(this, sink, rights);
         change(watches -> watches.open(stream));
@@ -65,56 +71,58 @@ public final class WatchHub {
     }
 
     /**
-     * Queues the events of main revision {@code mainRevision} for all live watches; when it returns, the revision may
-     * become visible. Called by the writer after commit, for each main revision in order.
+     * Queues the events of {@code mainRevision} for all live watches. The apply thread calls it after the commit, for
+     * each main revision in order, and may make the revision visible after it returns.
      *
-     * @param events of that main revision, in the order of their subs
-     * @param previous asked for versions before, where a watch wants them and the event does not carry one
-     * @throws IllegalStateException if {@code mainRevision} is not the next one, which is a
-     *     broken invariant of the caller
+     * @param events the events of that main revision, in sub revision order
+     * @param previous supplies a previous version if a watch requested it and the event has none
+     * @throws IllegalStateException if {@code mainRevision} is not the next revision
      */
     public void publish(long mainRevision, List<KeyEvent> events, PreviousVersions previous) {
         change(watches -> watches.publish(mainRevision, events, previous));
     }
 
     /**
-     * The store was replaced by a snapshot at {@code revision}: live watches go back to catching up from
-     * where they are. The history must be readable up to {@code revision} by now, and reads from before the
-     * change must either succeed or wait.
+     * Advances the hub after a snapshot at {@code revision} was installed. Live watches catch up on the skipped
+     * revisions from the history. The history must already be readable up to {@code revision}, and reads that began
+     * earlier must either succeed or wait.
      */
     public void reset(long revision) {
         change(watches -> watches.reset(revision));
     }
 
     /**
-     * Clients' rights may have changed: ends watches that are allowed no more. To be called before the events are published
-     * that came after the change.
+     * Rechecks permissions and ends the watches that are no longer allowed. Call it before publishing any events that
+     * follow the permission change.
      */
     public void rightsChanged() {
         change(WatchTable::rightsChanged);
     }
 
-    /** Tells live watches that want progress and heard nothing since the last call where the store stands. */
+    /**
+     * Sends a progress notification to each live watch that requested them and has received no events since the last
+     * call.
+     */
     public void sendPeriodicProgress() {
         change(WatchTable::sendPeriodicProgress);
     }
 
-    /** Fails all streams, and every one opened from now on. */
+    /** Fails all open streams and all streams that are opened later. */
     public void fail(Throwable cause) {
         change(watches -> watches.fail(cause));
     }
 
-    /** Takes streams again after {@link #fail}: the store is another, at {@code revision}. */
+    /** Accepts streams again after {@link #fail}, for a replaced store at {@code revision}. */
     public void revive(long revision) {
         change(watches -> watches.revive(revision));
     }
 
-    /** Tells all streams, and every one opened from now on, that the store was closed in order. */
+    /** Notifies all open streams, and all streams that are opened later, that the store was closed normally. */
     public void close(Throwable reason) {
         change(watches -> watches.close(reason));
     }
 
-    /** The last main revision whose events were queued. */
+    /** Returns the last main revision whose events were queued. */
     public long revision() {
         lock.lock();
         try {
@@ -133,7 +141,7 @@ public final class WatchHub {
         }
     }
 
-    /** Changes the table under the lock, then starts the rounds that the change made due. */
+    /** Changes the table under the lock, and then starts any catch-up rounds that have become due. */
     void change(Consumer<WatchTable> change) {
         int rounds;
         lock.lock();
@@ -153,7 +161,7 @@ public final class WatchHub {
         }
     }
 
-    /** Called by a stream under the lock. */
+    /** Records that a stream's sink threw. Called by the stream with the lock held. */
     void noteBroken(HubStream stream, Throwable cause) {
         table.noteBroken(stream, cause);
     }

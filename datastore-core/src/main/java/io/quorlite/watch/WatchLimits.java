@@ -1,17 +1,17 @@
 package io.quorlite.watch;
 
 /**
- * The bounds of a {@link WatchHub}.
+ * The limits of a {@link WatchHub}.
  *
- * @param watchesPerStreamMax watches of one stream; more are rejected
- * @param watchesPerNodeMax watches of all streams; more are rejected
- * @param catchUpRevisionsMax main revisions that one batch of the history carries
- * @param catchUpBytesMax bytes of keys and values that one batch carries, and again as many of versions before; a
- *     single main revision may exceed it
- * @param catchUpWatchersMax watches that share one batch
- * @param catchUpRoundsMax batches that are read at the same time, which is also how many
- *     tasks the executor gets at most
- * @param previousBytesMax bytes of previous versions in one revision; a watch that needs more ends as compacted
+ * @param watchesPerStreamMax the maximum number of watches on one stream; more are rejected
+ * @param watchesPerNodeMax the maximum number of watches on all streams; more are rejected
+ * @param catchUpRevisionsMax the maximum number of main revisions in one catch-up batch
+ * @param catchUpBytesMax the limit for key and value bytes in one batch, and separately for previous versions; a single
+ *     main revision may exceed it
+ * @param catchUpWatchersMax the maximum number of watches that share one batch
+ * @param catchUpRoundsMax the maximum number of batches read concurrently, and thus of tasks on the executor
+ * @param previousBytesMax the limit for bytes of previous versions in one revision; a watch that needs more ends as
+ *     compacted
  */
 public record WatchLimits(
         int watchesPerStreamMax,
@@ -21,18 +21,18 @@ public record WatchLimits(
         int catchUpWatchersMax,
         int catchUpRoundsMax,
         long previousBytesMax) {
-    /** Where the heap allows them. */
+    /** The default limit on watches per node; a small heap lowers it. */
     private static final int WATCHES_PER_NODE_MAX = 100_000;
 
-    /** More than a watch takes of the heap, its key and its place among the others included. */
+    /** An upper estimate of the heap used by one watch, including its key and its index entries. */
     private static final int WATCH_BYTES = 1 << 10;
 
-    /** What suits this process's heap. */
+    /** The default limits for this process's maximum heap size. */
     public static final WatchLimits DEFAULT = ofHeap(Runtime.getRuntime().maxMemory());
 
     /**
-     * etcd's batch of 1,000 revisions and 512 watches; bytes as many as a request may have, and some; an
-     * eighth of the heap for watches.
+     * Returns the default limits for a heap size. A batch has etcd's limits of 1,000 revisions and 512 watches, and
+     * slightly more bytes than the largest request. Watches and previous versions may each use an eighth of the heap.
      */
     static WatchLimits ofHeap(long heapBytes) {
         long watches = Math.min(WATCHES_PER_NODE_MAX, Math.max(1, heapBytes / 8 / WATCH_BYTES));

@@ -3,37 +3,40 @@ package io.quorlite.watch;
 import io.quorlite.mvcc.Excerpt;
 import java.util.List;
 
-/** What a stream of watches says, in one order. {@code revision} is the store's main revision at that point. */
+/**
+ * A message on a watch stream. All messages of a stream are delivered in one order. {@code revision} is the store's
+ * main revision when the message was produced.
+ */
 public sealed interface WatchMessage {
-    /** As the id of a message that concerns every watch of the stream, or a watch that never came to be. */
+    /** The watch id of a message that applies to all watches of the stream, or to a watch that was never created. */
     long NO_WATCH = -1;
 
-    /** The watch exists; its events follow. */
+    /** The watch was created; its events follow. */
     record Created(long watchId, long revision) implements WatchMessage {}
 
     /**
-     * Events in revision order; a main revision's events are all in one message.
+     * Events in revision order. All events of a main revision are in one message.
      *
-     * @param revision the events' revision for a watch that is up to date, the store's while it catches up
+     * @param revision the events' revision if the watch is up to date, or the store's revision while it is catching up
      */
     record Events(long watchId, long revision, boolean prevKv, List<WatchEvent> events) implements WatchMessage {
-        /** As messages and logs show it. */
+        /** Returns a short description for messages and logs. */
         @Override
         public String toString() {
             return "Events[watchId=" + watchId + ", revision=" + revision + ", events=" + Excerpt.of(events) + "]";
         }
     }
 
-    /** Every event up to and including {@code revision} has been sent before. */
+    /** A progress notification: all events up to and including {@code revision} have already been sent. */
     record Progress(long watchId, long revision) implements WatchMessage {}
 
-    /** The watch is no more, as its client asked. */
+    /** The watch was cancelled at the client's request. */
     record Cancelled(long watchId, long revision) implements WatchMessage {}
 
-    /** The watch is no more: what it needs next was compacted away. */
+    /** The watch has ended because the next revision that it needs was compacted. */
     record Compacted(long watchId, long compactRevision) implements WatchMessage {}
 
-    /** The watch never came to be; created and cancelled at once. */
+    /** The watch was not created. This corresponds to an etcd response that is both created and cancelled. */
     record Rejected(Reason reason, long revision) implements WatchMessage {}
 
     /** Why a watch was rejected. */

@@ -3,12 +3,12 @@ package io.quorlite.watch;
 import io.quorlite.mvcc.KeyRange;
 
 /**
- * What to watch.
+ * A request to create a watch.
  *
- * @param startRevision the first main revision wanted; 0 means from the next one on; one in
- *     the future is silent until then
- * @param id chosen by the client, or 0 to have one chosen
- * @param progressNotify whether periodic progress messages are wanted while nothing happens
+ * @param startRevision the first main revision to deliver; 0 means the next revision. A watch with a future revision
+ *     receives nothing until the store reaches it.
+ * @param id the watch id, or 0 to have one assigned
+ * @param progressNotify whether to send periodic progress notifications while there are no events
  */
 public record WatchRequest(
         KeyRange keys,

@@ -4,10 +4,11 @@ import io.quorlite.mvcc.KeyRange;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the client of a stream may watch, as things stand. Asked under the hub's lock: it must neither block nor call back.
+ * Authorizes the watches of one stream against the client's current permissions. It is called under the hub's lock, so
+ * it must not block or call back into the hub.
  */
 public interface WatchRights {
-    /** Of who may watch everything, for good. */
+    /** Allows every watch and never ends the stream. */
     WatchRights ALL = new WatchRights() {
         @Override
         public @Nullable RuntimeException refusal(KeyRange keys) {
@@ -20,9 +21,12 @@ public interface WatchRights {
         }
     };
 
-    /** Why a watch of these keys is refused, or ends; null where it is not. */
+    /** Returns the error with which a watch on these keys is rejected or ended, or null if the watch is allowed. */
     @Nullable RuntimeException refusal(KeyRange keys);
 
-    /** Why the stream as a whole is over: its client must open another, and say again who it is. Null where it is not. */
+    /**
+     * Returns the error with which the whole stream must end, or null if it may continue. The client must then
+     * authenticate again and open a new stream.
+     */
     @Nullable RuntimeException end();
 }

@@ -1,21 +1,24 @@
 package io.quorlite.watch;
 
 /**
- * Where the messages of one stream go, in order. The hub calls it from any thread, but never from two at once,
- * and it never blocks: it queues.
+ * Receives the messages of one watch stream, in order. The hub may call it from any thread, but never concurrently.
+ * Implementations must queue messages instead of blocking.
  */
 public interface WatchSink {
-    /** Whether more events are welcome. While not, watches of the stream fall back to catching up, which waits. */
+    /**
+     * Returns whether the sink can accept more events. While it cannot, the stream's watches fall behind; they catch up
+     * from the history after {@link WatchStream#sinkReady} is called.
+     */
     boolean isReady();
 
-    /** Queues {@code message}. Messages other than events are accepted whatever {@link #isReady} says. */
+    /** Queues {@code message}. Messages other than events must be accepted even if {@link #isReady} is false. */
     void deliver(WatchMessage message);
 
     /**
-     * A watch is no more, or never came to be, as the stream's client may not read all of its keys. Said in the order of the
-     * messages. Only streams hear it that were opened in somebody's name.
+     * Called, in message order, if a watch is rejected or ended because the client lacks read permission on some of its
+     * keys. Only streams that were opened on behalf of a caller receive it.
      *
-     * @param watchId {@link WatchMessage#NO_WATCH} for one that never came to be
+     * @param watchId {@link WatchMessage#NO_WATCH} if the watch was never created
      * @param revision the store's main revision at that point
      */
     default void denied(long watchId, RuntimeException reason, long revision) {
@@ -23,16 +26,17 @@ public interface WatchSink {
     }
 
     /**
-     * The store can serve this stream no longer, and nothing more will come: the client must be told loudly. Its watches
-     * can be opened again, from behind the last revision that was heard, where a store runs.
+     * Called if the store can no longer serve this stream. No further messages follow, and the error must be reported
+     * to the client. The client can recreate its watches on a running store, starting after the last revision that it
+     * received.
      */
     void fail(Throwable cause);
 
     /**
-     * The store was closed in order, and nothing more will come. Called in place of {@link #fail}, which a sink that
-     * does not tell the two apart hears instead.
+     * Called instead of {@link #fail} if the store was closed normally. No further messages follow. The default
+     * implementation calls {@link #fail}.
      *
-     * @param reason what calls to the store are refused with from now on
+     * @param reason the exception with which calls to the store fail from now on
      */
     default void closed(Throwable reason) {
         fail(reason);

@@ -1,23 +1,23 @@
 package io.quorlite.watch;
 
-/** The watches of one client stream: they share a FIFO and a space of ids. Thread-safe; no method blocks. */
+/** The watches of one client stream, which share one message order and one id space. Thread-safe; no method blocks. */
 public interface WatchStream extends AutoCloseable {
-    /** Adds a watch; the sink hears {@link WatchMessage.Created} or {@link WatchMessage.Rejected}. */
+    /** Creates a watch. The sink receives {@link WatchMessage.Created} or {@link WatchMessage.Rejected}. */
     void create(WatchRequest request);
 
-    /** Ends a watch; an unknown id is ignored. */
+    /** Cancels a watch. An unknown id is ignored. */
     void cancel(long watchId);
 
     /**
-     * Asks for one {@link WatchMessage.Progress} for all watches. Sent only if every watch is up to date and none
-     * starts in the future; otherwise nothing is sent and nothing remembered.
+     * Requests one {@link WatchMessage.Progress} for the whole stream. It is sent only if every watch is up to date and
+     * none starts at a future revision; otherwise the request is dropped.
      */
     void requestProgress();
 
-    /** The sink became ready again after {@link WatchSink#isReady} was false. */
+    /** Signals that the sink is ready again after {@link WatchSink#isReady} returned false. */
     void sinkReady();
 
-    /** Ends all watches silently. */
+    /** Ends all watches without notifying the sink. */
     @Override
     void close();
 }

@@ -16,13 +16,13 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All streams and watches of a node and every decision about them: who gets what, who falls behind, who
- * joins. No threads, no reading of the history, no lock: {@link WatchHub} calls each method under its lock,
- * and a method leaves all invariants in place before it returns. Hence the order of {@link WatchSink#deliver}
- * calls is the order of the methods.
+ * The state of all streams and watches of a node. It decides which watch receives which events, and when a watch starts
+ * lagging or becomes live. It has no threads or locks and does not read the history. {@link WatchHub} calls each method
+ * under its lock, and each method restores all invariants before it returns, so {@link WatchSink#deliver} calls follow
+ * the order of the method calls.
  *
- * <p>Invariant: a live watch has been sent every event it wants up to {@link #revision}, one in the future wants none
- * up to there, a lagging one has been sent every event below its next revision, which is not above {@link #revision}.
+ * <p>Invariant: a live watch has been sent all its events up to {@link #revision}. A future watch starts after that
+ * revision. A lagging watch has been sent all its events below its next revision, which is at most {@link #revision}.
  */
 final class WatchTable {
     private final WatchLimits limits;
@@ -35,10 +35,10 @@ final class WatchTable {
     private final Map<HubStream, Throwable> broken = new LinkedHashMap<>();
     private long revision;
 
-    /** What ends a stream, once the hub was failed or closed. */
+    /** Ends newly opened streams after the hub has failed or closed; null while the hub is running. */
     private @Nullable Consumer<HubStream> end;
 
-    /** Rounds handed to the executor and not yet finished. */
+    /** The number of catch-up rounds that were submitted to the executor and have not finished. */
     private int rounds;
 
     private int watchers;
@@ -94,7 +94,7 @@ final class WatchTable {
         }
     }
 
-    /** Watches that start at or before {@code mainRevision} join the live ones. */
+    /** Makes the future watches live that start at or before {@code mainRevision}. */
     private void startDue(long mainRevision) {
         while (!future.isEmpty() && future.firstKey() <= mainRevision) {
             for (Watcher watcher : future.pollFirstEntry().getValue()) {
@@ -108,7 +108,7 @@ final class WatchTable {
         watcher.stream.move(watcher, Watcher.State.LIVE);
     }
 
-    /** Sends events unless the sink is not ready; returns whether they are dealt with. */
+    /** Sends events to a watch. Returns false, without sending, if the sink is not ready. */
     private boolean send(Watcher watcher, long headerRevision, List<WatchEvent> events) {
         HubStream stream = watcher.stream;
         if (!stream.isReady()) {
@@ -130,7 +130,7 @@ final class WatchTable {
         queue.offer(watcher.stream);
     }
 
-    // Life of streams and watches
+    // Lifecycle of streams and watches
 
     void open(HubStream stream) {
         if (end != null) {
@@ -268,14 +268,17 @@ final class WatchTable {
         dropBroken();
     }
 
-    /** How many more rounds the executor should be given now; they count as running from here on. */
+    /** Returns how many more catch-up rounds to submit to the executor, and counts them as running. */
     int takeRounds() {
         int more = Math.min(limits.catchUpRoundsMax() - rounds, queue.size());
         rounds += Math.max(more, 0);
         return Math.max(more, 0);
     }
 
-    /** The work of a round that was taken, or null where none is left, which ends it. */
+    /**
+     * Returns the work for a submitted catch-up round. If none is left, it returns null and counts the round as
+     * finished.
+     */
     @Nullable CatchUpRound nextRound() {
         CatchUpRound round = queue.next(revision);
         if (round == null) {
@@ -310,7 +313,7 @@ final class WatchTable {
             return;
         }
         if (!events.isEmpty() && !send(watcher, revision, events)) {
-            return; // keeps its turn; what was read is dropped and read again, nothing is buffered
+            return; // keeps its queue position; the events are dropped and read again later
         }
         watcher.next = Math.max(watcher.next, outcome.through() + 1);
         if (watcher.next > revision) {
@@ -321,7 +324,7 @@ final class WatchTable {
         }
     }
 
-    /** The round could not read: its streams are told, since their watches would otherwise stand still for ever. */
+    /** Fails the streams of a catch-up round whose read failed, because their watches would otherwise stall forever. */
     void fail(CatchUpRound round, Throwable cause) {
         rounds--;
         for (Watcher watcher : round.watchers()) {
@@ -369,11 +372,11 @@ final class WatchTable {
             }
             watcher.heardSinceTick = false;
         }
-        streams.forEach(queue::offer); // mends a sink that forgot to say that it is ready
+        streams.forEach(queue::offer); // recovers if a sink's owner failed to call sinkReady
         dropBroken();
     }
 
-    // The end
+    // Shutdown and failure
 
     void fail(Throwable cause) {
         endAll(stream -> stream.fail(cause));
@@ -383,7 +386,9 @@ final class WatchTable {
         endAll(stream -> stream.storeClosed(reason));
     }
 
-    /** After {@link #fail}, with which all streams ended: takes new ones, at any revision. */
+    /**
+     * Accepts new streams again after {@link #fail} has ended all earlier ones. The new revision may have any value.
+     */
     void revive(long newRevision) {
         revision = newRevision;
         end = null;
@@ -397,12 +402,15 @@ final class WatchTable {
         }
     }
 
-    /** Remembers a stream whose sink threw, until nobody iterates over its watches. */
+    /** Marks a stream whose sink threw. It is dropped later, when its watches are no longer being iterated over. */
     void noteBroken(HubStream stream, Throwable cause) {
         broken.put(stream, cause);
     }
 
-    /** Streams whose sink threw are failed alone, so that one broken sink harms neither the writer nor the others. */
+    /**
+     * Fails only the streams whose sinks threw, so that a broken sink affects neither the apply thread nor other
+     * streams.
+     */
     private void dropBroken() {
         if (!broken.isEmpty()) {
             broken.forEach(this::drop);

@@ -1,18 +1,19 @@
 package io.quorlite.watch;
 
 /**
- * One watch. Owned by the hub's lock; while it is {@link State#READING} its round alone may read {@link #next} without.
+ * One watch. Guarded by the hub's lock, except that in state {@link State#READING} its catch-up round may read
+ * {@link #next} without the lock.
  */
 final class Watcher {
-    /** Where a watch stands. It is in exactly one structure of {@link WatchTable} at a time, which this names. */
+    /** The state of a watch, which determines the one structure of {@link WatchTable} that holds it. */
     enum State {
-        /** Has had every event up to the hub's revision; in the live index. */
+        /** Has received every event up to the hub's revision. Held in the live index. */
         LIVE,
-        /** Starts after the hub's revision; in the table of starts to come. */
+        /** Starts after the hub's revision. Held in the map of future watches. */
         FUTURE,
-        /** Needs events from the history; in its stream's queue. */
+        /** Needs events from the history. Held in its stream's queue. */
         LAGGING,
-        /** As lagging, and a round is reading for it. */
+        /** Lagging, with a catch-up read in flight. */
         READING,
         /** Cancelled, closed or compacted; in no structure. */
         ENDED
@@ -23,14 +24,14 @@ final class Watcher {
     final WatchRequest request;
 
     /**
-     * The first main revision not yet delivered. Invariant unless live: every event below it
-     * was delivered. Unused if live.
+     * The first main revision that has not been delivered; all earlier events have been. Unused while the watch is
+     * live.
      */
     long next;
 
     State state = State.ENDED;
 
-    /** Whether events were sent since the last periodic progress, which they then stand for. */
+    /** Whether events were sent since the last progress tick, in which case the next notification is skipped. */
     boolean heardSinceTick;
 
     Watcher(HubStream stream, long id, WatchRequest request, long next) {

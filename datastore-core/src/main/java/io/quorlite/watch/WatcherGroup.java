@@ -5,7 +5,10 @@ import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
-/** The watchers of one range that filter alike, so that one list of events serves them all. Not thread-safe. */
+/**
+ * The watchers that have the same key range and event filters, and can therefore share one list of events. Not
+ * thread-safe.
+ */
 final class WatcherGroup {
     private final boolean noPut;
     private final boolean noDelete;

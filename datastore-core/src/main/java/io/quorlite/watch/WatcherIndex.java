@@ -9,11 +9,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Watchers by what they watch: single keys in a hash map, distinct ranges in an interval tree. However many watchers
- * share a range, it is matched once. Not thread-safe.
+ * An index of watchers by key: single keys in a hash map, distinct ranges in an interval tree. Each range is matched
+ * once, however many watchers share it. Not thread-safe.
  */
 final class WatcherIndex {
-    /** The watchers of one range, by how they filter. */
+    /** The watchers of one range, grouped by event filter. */
     private static final class SameRange {
         private static final int NO_PUT = 1;
         private static final int NO_DELETE = 2;
@@ -76,7 +76,10 @@ final class WatcherIndex {
         }
     }
 
-    /** Whether any watcher's range holds {@code key}; safe from several threads while none changes the index. */
+    /**
+     * Returns whether any watcher's range contains {@code key}. Concurrent calls are safe while the index is not
+     * modified.
+     */
     boolean wants(Bytes key) {
         return keys.containsKey(key) || ranges.containsKey(key);
     }

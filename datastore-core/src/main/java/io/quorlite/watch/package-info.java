@@ -1,5 +1,6 @@
 /**
- * Watches, in memory: fed by apply, caught up from the history, one FIFO for each stream.
+ * In-memory watches. The apply thread feeds live events, lagging watches catch up from the history, and each stream
+ * delivers its messages in FIFO order.
  */
 @NullMarked
 package io.quorlite.watch;

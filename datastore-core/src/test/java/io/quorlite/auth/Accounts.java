@@ -6,7 +6,7 @@ import io.quorlite.system.SystemTable;
 import io.quorlite.system.SystemTxn;
 import java.util.List;
 
-/** Users and roles over records in memory, changed as the log would change them. */
+/** A fixture that applies changes to users and roles to in-memory system records, as the state machine does. */
 final class Accounts {
     final SystemTable records = SystemTable.of(List.of());
     AuthState state = AuthState.NONE;
@@ -27,12 +27,12 @@ final class Accounts {
         records.publish();
     }
 
-    /** What a member makes of the records that it finds at its start. */
+    /** Returns the state that a member would load from the records at startup. */
     AuthState restarted() {
         return AuthState.of(records.list(""));
     }
 
-    /** With a user root, and what makes users matter. */
+    /** Returns a fixture with a root user and authentication enabled. */
     static Accounts enabled() {
         return new Accounts()
                 .apply(AuthChange.addUser("root", "hash"))

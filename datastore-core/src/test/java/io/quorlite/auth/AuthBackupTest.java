@@ -21,14 +21,14 @@ class AuthBackupTest {
     }
 
     @Test
-    void aBackupHasUsersAndRolesAlone() {
+    void backupContainsOnlyAuthRecords() {
         assertThat(AuthBackup.of(records(Accounts.enabled())))
                 .extracting(SystemRecord::name)
                 .containsExactly("auth/state", "auth/user/root");
     }
 
     @Test
-    void usersAreThoseOfTheBackupAndHaveToProveItAnew() {
+    void restoreReplacesUsersAndInvalidatesLogins() {
         Accounts then = Accounts.enabled().apply(AuthChange.addUser("alice", "old"));
         Accounts now = Accounts.enabled().apply(AuthChange.addUser("bob", "bob's"));
         now.apply(AuthChange.addUser("alice", "new")).apply(AuthChange.changePassword("alice", "newer"));
@@ -45,9 +45,9 @@ class AuthBackupTest {
         assertThat(restored).contains(TOKEN);
     }
 
-    /** Else whoever restores what is older than the users would let everybody in. */
+    /** Otherwise, restoring a backup that predates the users would disable authentication. */
     @Test
-    void usersStayWhereTheBackupKnowsOfNone() {
+    void restoreKeepsUsersIfBackupHasNoAuthState() {
         List<SystemRecord> now = records(Accounts.enabled());
 
         assertThat(AuthBackup.restored(now, List.of())).isEqualTo(now);

@@ -14,7 +14,10 @@ import java.util.TreeSet;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
-/** Random changes: what a member keeps step by step is what another one reads from the records, and what a plain model says. */
+/**
+ * Applies random auth changes, and checks both the incrementally updated state and the state reloaded from records
+ * against a simple model.
+ */
 @SingleJdk
 class AuthChangesPropertyTest {
     private static final List<String> NAMES = List.of("root", "a", "b", "c");
@@ -22,19 +25,19 @@ class AuthChangesPropertyTest {
     private static final int STEPS = 60;
 
     private final Accounts accounts = new Accounts();
-    /** The roles of each user; and what each role may read, key by key. */
+    /** The model's roles for each user. The next field has the readable keys for each role. */
     private final TreeMap<String, TreeSet<String>> users = new TreeMap<>();
 
     private final TreeMap<String, TreeSet<String>> roles = new TreeMap<>();
 
     @Property(tries = 300)
-    void membersAgree(@ForAll long seed) {
+    void incrementalAndReloadedStatesMatchModel(@ForAll long seed) {
         Random random = new Random(seed);
         for (int step = 0; step < STEPS; step++) {
             try {
                 take(random);
             } catch (AuthException refused) {
-                continue; // and nothing has changed, which the next steps would show
+                continue; // later checks would detect a partial change
             }
             check(accounts.state);
             check(accounts.restarted());

@@ -15,18 +15,18 @@ class AuthStateTest {
     private static final KeyRange KEY = KeyRange.single(Bytes.utf8("k"));
 
     @Test
-    void everybodyMayEverythingUntilUsersMatter() {
+    void allowsEverythingWhileDisabledAndRequiresRootToEnable() {
         Accounts accounts = new Accounts().apply(AuthChange.addUser("alice", "hash"));
 
         assertThatCode(() -> accounts.state.rights(Caller.NOBODY).requireRoot()).doesNotThrowAnyException();
-        assertThat(accounts.state.revision()).isEqualTo(2); // etcd's count: 1 at first
+        assertThat(accounts.state.revision()).isEqualTo(2); // starts at 1, as in etcd
         refused(Kind.ROOT_USER_NOT_FOUND, () -> accounts.apply(AuthChange.enable()));
         accounts.apply(AuthChange.addUser("root", "hash"));
         refused(Kind.ROOT_ROLE_NOT_GRANTED, () -> accounts.apply(AuthChange.enable()));
     }
 
     @Test
-    void afterThatEachMayWhatItsRolesMayTogether() {
+    void userHasUnionOfRolePermissions() {
         Accounts accounts = Accounts.enabled()
                 .apply(AuthChange.addUser("alice", "hash"))
                 .apply(AuthChange.addRole("first"))
@@ -47,7 +47,7 @@ class AuthStateTest {
     }
 
     @Test
-    void whoIsNobodyOrUnknownIsToldSo() {
+    void rejectsAnonymousAndUnknownCallersWithEtcdErrors() {
         AuthState state = Accounts.enabled().state;
         Rights unknown = state.rights(new Caller.User("nobody we know", Long.MAX_VALUE));
 
@@ -55,12 +55,11 @@ class AuthStateTest {
         refused(Kind.USER_NAME_EMPTY, () -> state.rights(Caller.NOBODY).requireRoot());
         refused(Kind.PERMISSION_DENIED, () -> unknown.requireRead(KEY));
         refused(Kind.USER_NOT_FOUND, unknown::requireRoot);
-        unknown.requireUser(); // as etcd has it: the certificate is proof enough for what every user may
+        unknown.requireUser(); // as in etcd, a certificate suffices for calls that need only authentication
     }
 
-    /** A role of a name that was there before is another role. */
     @Test
-    void aDeletedRoleDoesNotComeBackToItsUsers() {
+    void recreatedRoleIsNotGrantedToFormerHolders() {
         Accounts accounts = Accounts.enabled()
                 .apply(AuthChange.addRole("readers"))
                 .apply(AuthChange.addUser("alice", "hash"))
@@ -80,7 +79,7 @@ class AuthStateTest {
     }
 
     @Test
-    void rootIsARoleThatNeedNotBeThereAndStaysWhileItIsNeeded() {
+    void rootRoleNeedNotExistAndCannotBeRemovedWhileAuthIsEnabled() {
         Accounts accounts = Accounts.enabled().apply(AuthChange.addRole("root"));
 
         refused(Kind.INVALID_AUTH_CHANGE, () -> accounts.apply(AuthChange.deleteRole("root")));
@@ -94,7 +93,7 @@ class AuthStateTest {
     }
 
     @Test
-    void whatWasProvedCountsUntilThePasswordOrTheUserIsAnother() {
+    void loginIsInvalidAfterPasswordChangeUserRecreationOrReenabling() {
         Accounts accounts = Accounts.enabled().apply(AuthChange.addUser("alice", "hash"));
         Caller before = accounts.caller("alice");
 
@@ -131,7 +130,7 @@ class AuthStateTest {
     }
 
     @Test
-    void aPermissionForTheSameKeysTakesThePlaceOfTheOneBefore() {
+    void grantReplacesPermissionForSameRange() {
         Accounts accounts = new Accounts()
                 .apply(AuthChange.addRole("r"))
                 .apply(AuthChange.grantPermission("r", Accounts.permission(Access.READWRITE, "a", "")))

@@ -22,11 +22,11 @@ class RangeSetTest {
     private static final int KEYS = 12;
 
     /**
-     * Bounds are keys of one byte, so between two of them that follow each other lie no others to be told apart, but for
-     * those with something behind the first: a single key covers itself only.
+     * Range bounds are one-byte keys, so probing each bound and one key just after it covers all distinct cases. The
+     * second probe checks that a single-key range covers only that key.
      */
     @Property(tries = 2_000)
-    void coversWhatItsRangesCoverTogether(@ForAll("ranges") List<KeyRange> given, @ForAll("range") KeyRange asked) {
+    void coversUnionOfItsRanges(@ForAll("ranges") List<KeyRange> given, @ForAll("range") KeyRange asked) {
         boolean covered = IntStream.range(0, KEYS * 2)
                 .mapToObj(RangeSetTest::probe)
                 .filter(asked::contains)
@@ -37,7 +37,7 @@ class RangeSetTest {
     }
 
     @Property(tries = 500)
-    void findsTheFirstKeyThatIsInNoneOfItsRanges(
+    void findsFirstKeyOutsideItsRanges(
             @ForAll("ranges") List<KeyRange> given,
             @ForAll @Size(max = 8) Set<@IntRange(max = KEYS * 2 - 1) Integer> numbers) {
         TreeSet<Bytes> keys = numbers.stream().map(RangeSetTest::probe).collect(Collectors.toCollection(TreeSet::new));
@@ -49,7 +49,7 @@ class RangeSetTest {
         assertThat(RangeSet.of(given).firstOutside(keys::ceiling)).isEqualTo(outside);
     }
 
-    /** Each key, and one right behind it. */
+    /** Returns a range bound for an even number, and a key just after that bound for an odd number. */
     private static Bytes probe(int number) {
         Bytes key = key(number / 2);
         return number % 2 == 0 ? key : key.concat(Bytes.utf8("+"));

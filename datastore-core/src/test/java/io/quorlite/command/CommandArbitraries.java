@@ -13,9 +13,11 @@ import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;
 import net.jqwik.api.Tuple;
 
-/** Random commands on few keys, few values, few leases and low revisions, so that they get in each other's way. */
+/**
+ * Generates random commands over few keys, values and leases and low revisions, so that the commands often interact.
+ */
 public final class CommandArbitraries {
-    /** Prefixes of each other, neighbours, and the last one there can be. */
+    /** Keys that include prefixes of one another, adjacent keys, and a key of only 0xff bytes. */
     public static final List<Bytes> KEYS = List.of(
             Bytes.utf8("a"),
             Bytes.utf8("a\0"),
@@ -33,7 +35,7 @@ public final class CommandArbitraries {
 
     private CommandArbitraries() {}
 
-    /** A command of any kind; most are transactions. */
+    /** Generates key-value, lease and compaction commands; most are transactions. */
     public static Arbitrary<Command> commands() {
         return Arbitraries.frequencyOf(
                 Tuple.of(12, txns().map(Command.Write::new)),
@@ -48,7 +50,7 @@ public final class CommandArbitraries {
                 Tuple.of(2, revisions().map(Command.Compact::new)));
     }
 
-    /** Changes of system records under conditions that hold now and then. */
+    /** Generates transactions on system records whose conditions sometimes hold. */
     public static Arbitrary<Command> systemWrites() {
         Arbitrary<String> names = Arbitraries.of("a", "b/1", "b/2");
         Arbitrary<SystemTxn.Condition> conditions =
@@ -64,7 +66,7 @@ public final class CommandArbitraries {
                 .as((under, what) -> new Command.SystemWrite(new SystemTxn(under, what)));
     }
 
-    /** Steps of restores whose ids may be each other's. */
+    /** Generates restore steps with only two ids, so that the ids often match. */
     public static Arbitrary<Command> restoreSteps() {
         Arbitrary<Long> ids = Arbitraries.of(Long.MIN_VALUE, 1L);
         Arbitrary<Long> numbers = Arbitraries.of(0L, 3L, Long.MAX_VALUE);
@@ -75,7 +77,7 @@ public final class CommandArbitraries {
                 ids.map(RestoreStep.Drop::new));
     }
 
-    /** Rounds of an SQL database, with every kind of value. */
+    /** Generates commit groups of an SQL database, with every kind of value. */
     public static Arbitrary<Command> sqlRounds() {
         Arbitrary<SqlValue> values = Arbitraries.oneOf(
                 Arbitraries.just(SqlValue.NULL),
@@ -110,7 +112,7 @@ public final class CommandArbitraries {
                 .as(SqlRound::new);
     }
 
-    /** What fills an empty store: a lease, and keys with and without it. */
+    /** Generates commands that populate an empty store: one lease, and keys with and without that lease. */
     public static Arbitrary<List<Command>> beginnings() {
         Arbitrary<Command> puts = Combinators.combine(keys(), values(), Arbitraries.of(0L, 0L, 1L))
                 .as((key, value, lease) -> new Command.Write(Txn.of(Op.Put.of(key, value, lease))));
@@ -125,7 +127,7 @@ public final class CommandArbitraries {
         return txns(2);
     }
 
-    /** Transactions that may have others inside them, {@code depth} deep. */
+    /** Generates transactions with up to {@code depth} levels of nested transactions. */
     public static Arbitrary<Txn> txns(int depth) {
         return Combinators.combine(
                         compares().list().ofMaxSize(2),
@@ -152,7 +154,7 @@ public final class CommandArbitraries {
     }
 
     public static Arbitrary<Op.DeleteRange> deletes() {
-        // Narrow for the most part, or there would seldom be anything to delete.
+        // Mostly delete single keys; otherwise the store would usually be empty.
         Arbitrary<KeyRange> doomed =
                 Arbitraries.frequencyOf(Tuple.of(6, keys().map(KeyRange::single)), Tuple.of(1, keyRanges()));
         return Combinators.combine(doomed, Arbitraries.of(true, false)).as(Op.DeleteRange::new);
@@ -201,7 +203,7 @@ public final class CommandArbitraries {
                         : new Compare(range, target, relation, number, Bytes.EMPTY));
     }
 
-    /** Single keys, prefixes, ranges that may be empty or upside down, and ranges without an end. */
+    /** Generates single keys, prefixes, ranges that may be empty or reversed, and unbounded ranges. */
     public static Arbitrary<KeyRange> keyRanges() {
         return Arbitraries.frequencyOf(
                 Tuple.of(5, keys().map(KeyRange::single)),
@@ -219,7 +221,7 @@ public final class CommandArbitraries {
         return Arbitraries.of(VALUES);
     }
 
-    /** None, and three of which not all are granted at a time; one is negative, as etcd allows. */
+    /** Generates 0 (no lease) or one of three ids that may not be granted. One id is negative, which etcd allows. */
     private static Arbitrary<Long> leaseIds() {
         return Arbitraries.frequency(Tuple.of(9, 0L), Tuple.of(3, 1L), Tuple.of(1, 2L), Tuple.of(1, -3L));
     }

@@ -36,7 +36,7 @@ class CommandCodecTest {
 
     @Property(tries = 2_000, edgeCases = EdgeCasesMode.NONE)
     @Full
-    void readsWhatItWrote(@ForAll("batches") List<Proposal> batch) {
+    void roundTripsAnyBatch(@ForAll("batches") List<Proposal> batch) {
         byte[] entry = encode(batch);
 
         assertThat(CommandCodec.decode(entry)).isEqualTo(batch);
@@ -44,7 +44,7 @@ class CommandCodecTest {
     }
 
     @Property(tries = 500, edgeCases = EdgeCasesMode.NONE)
-    void refusesEveryEntryCutShort(@ForAll("batches") List<Proposal> batch) {
+    void rejectsEveryTruncatedEntry(@ForAll("batches") List<Proposal> batch) {
         byte[] entry = encode(batch);
 
         for (int length = 0; length < entry.length; length++) {
@@ -54,10 +54,11 @@ class CommandCodecTest {
     }
 
     /**
-     * Whatever a flipped byte makes of it: another batch, or a clear refusal; no other exception, no huge allocation.
+     * A corrupt byte must yield another batch or a MalformedCommandException, never another exception or a huge
+     * allocation.
      */
     @Property(tries = 500, edgeCases = EdgeCasesMode.NONE)
-    void staysWithinItsBoundsOnDamage(@ForAll("batches") List<Proposal> batch, @ForAll int seed) {
+    void decodesOrRejectsCorruptEntries(@ForAll("batches") List<Proposal> batch, @ForAll int seed) {
         byte[] entry = encode(batch);
 
         for (int i = 0; i < entry.length; i++) {
@@ -68,7 +69,7 @@ class CommandCodecTest {
     }
 
     @Property(tries = 2_000)
-    void staysWithinItsBoundsOnGarbage(@ForAll byte[] garbage) {
+    void decodesOrRejectsRandomBytes(@ForAll byte[] garbage) {
         decodeOrRefuse(garbage);
         byte[] withHeader = new byte[garbage.length + 5];
         withHeader[0] = CommandCodec.VERSION;
@@ -86,7 +87,7 @@ class CommandCodecTest {
     }
 
     @Test
-    void refusesAnUnknownVersionByName() {
+    void rejectsUnknownVersionAndNamesIt() {
         byte[] entry = encode(List.of());
         entry[0] = 9;
 
@@ -96,7 +97,7 @@ class CommandCodecTest {
     }
 
     @Test
-    void refusesBytesBehindTheLastProposal() {
+    void rejectsTrailingBytes() {
         byte[] entry = encode(List.of(proposal(new Command.Compact(1))));
 
         assertThatThrownBy(() -> CommandCodec.decode(Arrays.copyOf(entry, entry.length + 1)))
@@ -105,7 +106,7 @@ class CommandCodecTest {
     }
 
     @Test
-    void refusesACountThatCannotBe() {
+    void rejectsImpossibleProposalCount() {
         byte[] entry = {CommandCodec.VERSION, (byte) 0x7f, (byte) 0xff, (byte) 0xff, (byte) 0xff};
 
         assertThatThrownBy(() -> CommandCodec.decode(entry))
@@ -114,7 +115,7 @@ class CommandCodecTest {
     }
 
     @Test
-    void refusesNestingThatNoStackShouldBearBothWays() {
+    void roundTripsMaximumNestingAndRejectsDeeper() {
         Txn deepest = Txn.of(new Op.DeleteRange(KeyRange.single(KEY), false));
         for (int i = 0; i < Txn.DEPTH_MAX; i++) {
             deepest = new Txn(List.of(), List.of(new Op.Nested(deepest)), List.of(new Op.Nested(Txn.of(put(0)))));
@@ -128,7 +129,7 @@ class CommandCodecTest {
     }
 
     @Test
-    void refusesRecordsBeyondTheirLimits() {
+    void rejectsInvalidRecordNameAndUnknownSystemWriteFormat() {
         Proposal write = proposal(new Command.SystemWrite(SystemTxn.put("name", VALUE)));
         byte[] entry = encode(List.of(write));
         int name = new String(entry, StandardCharsets.ISO_8859_1).indexOf("name");
@@ -146,7 +147,7 @@ class CommandCodecTest {
     }
 
     @Test
-    void spendsFewBytesOnASinglePut() {
+    void encodesSinglePutWithLittleOverhead() {
         Bytes kilobyte = Bytes.wrap(new byte[1_024]);
 
         byte[] entry = encode(List.of(proposal(new Command.Write(Txn.of(Op.Put.of(KEY, kilobyte))))));
@@ -154,7 +155,7 @@ class CommandCodecTest {
         assertThat(entry.length).isLessThanOrEqualTo(KEY.length() + kilobyte.length() + 24);
     }
 
-    /** Logs and databases outlive builds: these files may be added to, never changed. */
+    /** Stored logs must stay readable by later versions, so golden files may be added but never changed. */
     @Test
     void readsAndWritesTheGoldenFiles() throws IOException {
         for (Map.Entry<String, List<Proposal>> golden : goldenBatches().entrySet()) {
@@ -164,14 +165,14 @@ class CommandCodecTest {
         }
     }
 
-    /** What clients ask for alone comes in somebody's name. */
+    /** Only client commands may have a caller. */
     @Test
-    void refusesOtherCommandsInSomebodysName() {
+    void rejectsNonClientCommandWithCaller() {
         byte[] entry = encode(List.of(proposal(new Command.Login("alice", 1, VALUE))));
         int kind = new String(entry, StandardCharsets.ISO_8859_1).indexOf("alice") - 2;
         byte[] named = new byte[entry.length + 2];
         System.arraycopy(entry, 0, named, 0, kind);
-        named[kind] = 10; // by the host
+        named[kind] = 10; // kind BY; the following zero byte means the host
         System.arraycopy(entry, kind, named, kind + 2, entry.length - kind);
 
         assertThatThrownBy(() -> CommandCodec.decode(named))
@@ -225,7 +226,7 @@ class CommandCodecTest {
         return batches;
     }
 
-    /** Every kind of value, and every part that may be missing. */
+    /** Returns a commit group with every kind of value and every optional part. */
     private static SqlRound goldenRound() {
         String insert = "INSERT INTO t VALUES (?, ?, ?, ?, ?)";
         List<SqlValue> values = List.of(
@@ -250,7 +251,7 @@ class CommandCodecTest {
                         new SqlTransaction(8, List.of(plain))));
     }
 
-    /** Every target, relation, order, kind of range and kind of operation. */
+    /** Returns a transaction that covers the targets, relations, sort orders, range kinds and operation kinds. */
     private static Txn goldenTxn() {
         List<Compare> compares = new ArrayList<>();
         for (Compare.Target target : List.of(

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class HistogramTest {
     @Test
-    void countsUpToAndWithEachBound() {
+    void bucketBoundsAreInclusive() {
         Histogram histogram = Histogram.doubling(10, 3);
 
         for (long nanos : new long[] {0, 10, 11, 20, 40, 41, 1_000}) {
@@ -22,7 +22,7 @@ class HistogramTest {
     }
 
     @Test
-    void takesNoBoundsThatDoNotRise() {
+    void rejectsBoundsThatDoNotIncrease() {
         assertThatThrownBy(() -> Histogram.of(5, 5)).isInstanceOf(IllegalArgumentException.class);
     }
 }

@@ -23,8 +23,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Readers beside a writer that compacts at once and removes rows all the time. Every transaction at revision r writes
- * all keys, with r as value, and deletes one that the next one makes again; so each view shows whether it is whole.
+ * Runs readers concurrently with a writer that compacts and deletes rows continuously. The transaction at revision r
+ * sets all keys to r, except for one key that it deletes and the next transaction recreates. A view that mixes
+ * revisions is therefore detectable.
  */
 @RealTime
 @SafetyVerdict
@@ -44,7 +45,7 @@ class ConcurrentReadTest {
     private final AtomicInteger hashes = new AtomicInteger();
 
     @Test
-    void everyViewIsOfOneRevisionWhateverIsWrittenAndCompacted() throws Exception {
+    void readsAreConsistentDuringWritesAndCompactions() throws Exception {
         try (StoreFixture fixture = new StoreFixture(directory.resolve("store.db"))) {
             write(fixture, 2);
             List<Thread> readers = new ArrayList<>();
@@ -54,7 +55,7 @@ class ConcurrentReadTest {
             readers.add(reader("hash", () -> hash(fixture.store)));
             for (long revision = 3; revision < TRANSACTIONS && failure.get() == null; revision++) {
                 write(fixture, revision);
-                if (revision % 3 == 0) { // both save what was written
+                if (revision % 3 == 0) { // both calls also save pending batches
                     fixture.store.compactSlice(15);
                     fixture.store.packSlice(true);
                 }
@@ -89,7 +90,10 @@ class ConcurrentReadTest {
         return thread;
     }
 
-    /** The transaction of {@code revision}; at every fourth a compaction of all before it follows in the same batch. */
+    /**
+     * Writes the transaction of {@code revision}. The same batch compacts up to the latest revision that is a multiple
+     * of four.
+     */
     private static void write(StoreFixture fixture, long revision) {
         fixture.batch(() -> {
             String[] changes = new String[KEYS];

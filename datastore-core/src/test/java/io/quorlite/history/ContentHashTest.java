@@ -9,7 +9,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two stores that are told the same, and remove what is compacted each at its own time. */
+/**
+ * Compares the content hashes of two stores that apply the same changes but delete compacted rows at different times.
+ */
 class ContentHashTest {
     @TempDir
     Path directory;
@@ -35,7 +37,7 @@ class ContentHashTest {
     }
 
     @Test
-    void sameContentHasTheSameHashOnceNothingIsLeftToRemove() {
+    void equalContentHasEqualHashAfterSweep() {
         assertThat(one.store.contentHash()).isEqualTo(other.store.contentHash()).isNotZero();
         one.compact(3);
         other.compact(3);
@@ -55,7 +57,7 @@ class ContentHashTest {
     }
 
     @Test
-    void aValueThatIsAnotherShowsForGood() {
+    void differentValueKeepsHashesDifferentAfterLaterWrites() {
         one.txn("hidden=1");
         other.txn("hidden=2");
         for (int i = 0; i < 10; i++) {

@@ -30,7 +30,7 @@ class CopyTest {
     }
 
     @Test
-    void copiesOneStateWhileWritesGoOn() throws Exception {
+    void copyIsConsistentDuringConcurrentWrites() throws Exception {
         try (StoreFixture fixture = new StoreFixture(directory.resolve("store.db"))) {
             String value = "x".repeat(2000);
             for (int i = 0; i < 300; i++) {
@@ -62,7 +62,7 @@ class CopyTest {
     }
 
     @Test
-    void installReplacesADatabaseWithEverythingBesideIt() throws Exception {
+    void installReplacesDatabaseAndRemovesItsWal() throws Exception {
         Path file = directory.resolve("store.db");
         Path copy = directory.resolve("received");
         try (StoreFixture other = new StoreFixture(directory.resolve("other.db"))) {
@@ -90,7 +90,7 @@ class CopyTest {
     }
 
     @Test
-    void installedDatabaseWinsWhereverTheInstallationWasInterrupted() throws Exception {
+    void openCompletesInterruptedInstall() throws Exception {
         Path copy = directory.resolve("received");
         try (StoreFixture other = new StoreFixture(directory.resolve("other.db"))) {
             other.txn("new=1");
@@ -116,7 +116,7 @@ class CopyTest {
     }
 
     @Test
-    void refusesToInstallADamagedCopyAndKeepsTheOldDatabase() throws Exception {
+    void rejectsCorruptCopyAndKeepsOldDatabase() throws Exception {
         Path file = directory.resolve("store.db");
         Path copy = directory.resolve("received");
         try (StoreFixture fixture = new StoreFixture(file)) {

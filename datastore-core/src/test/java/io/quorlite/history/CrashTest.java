@@ -12,7 +12,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is found after a life that ended without a close. */
+/** Tests what the store contains after a crash or power loss. */
 class CrashTest {
     private static final long SEED = 4710 + Seeds.first();
 
@@ -21,7 +21,10 @@ class CrashTest {
 
     private int life;
 
-    /** Opens files as a crash left them and compares with the model. Each entry i wrote revision i + 1. */
+    /**
+     * Opens the files that a crash left, compares the store with the model, and returns its applied index. Entry i
+     * wrote revision i + 1.
+     */
     private long openAfterCrash(byte[] file, byte[] wal, NaiveHistory model) throws Exception {
         Path path = directory.resolve("life-" + life++ + ".db");
         Files.write(path, file);
@@ -38,7 +41,7 @@ class CrashTest {
     }
 
     @Test
-    void powerLossLeavesAPrefixThatHoldsEverythingPersisted() throws Exception {
+    void powerLossKeepsPrefixWithEverythingPersisted() throws Exception {
         Random random = new Random(SEED);
         NaiveHistory model = new NaiveHistory();
         try (StoreFixture fixture = new StoreFixture(directory.resolve("store.db"))) {
@@ -55,8 +58,8 @@ class CrashTest {
 
             // A killed process loses nothing that was saved.
             assertThat(openAfterCrash(file, written, model)).isEqualTo(100);
-            // The checkpoint was complete, so SQLite started the WAL over: all of it is newer than what was persisted.
-            // Power loss may leave any beginning of it, or rubbish from some point on.
+            // The checkpoint was complete, so SQLite restarted the WAL, and all of it is newer than the persisted
+            // state. A power loss may truncate or corrupt the WAL at any point.
             for (int i = 0; i < 15; i++) {
                 int kept = random.nextInt(written.length);
                 assertThat(openAfterCrash(file, Arrays.copyOf(written, kept), model))
@@ -69,7 +72,7 @@ class CrashTest {
     }
 
     @Test
-    void persistedSurvivesThoughAReaderHeldTheCheckpointBack() throws Exception {
+    void persistedDataSurvivesIfReaderBlockedCheckpoint() throws Exception {
         NaiveHistory model = new NaiveHistory();
         Random random = new Random(SEED);
         try (StoreFixture fixture = StoreFixture.withoutHotRows(directory.resolve("store.db"))) {
@@ -77,7 +80,7 @@ class CrashTest {
             write(fixture, model, random, 10);
             fixture.store.read(keys -> {
                 StoreFixture.dump(keys, KeySpace.LATEST);
-                // The second query opens a transaction, which pins what it sees.
+                // The second query opens a read transaction, which pins its snapshot of the database.
                 StoreFixture.dump(keys, KeySpace.LATEST);
                 write(fixture, model, random, 10);
                 try {
@@ -111,9 +114,9 @@ class CrashTest {
         fixture.store.save();
     }
 
-    /** The log brings it again. */
+    /** The lost batches are replayed from the Raft log. */
     @Test
-    void whatWasVisibleAndNotSavedIsGoneAsAWholeAfterAKill() throws Exception {
+    void killLosesUnsavedBatchesAtomically() throws Exception {
         Path file = directory.resolve("store.db");
         try (StoreFixture fixture = new StoreFixture(file)) {
             fixture.txn("a=1");
@@ -138,7 +141,7 @@ class CrashTest {
     }
 
     @Test
-    void batchThatFailedHalfwayIsGoneAfterAbandoning() throws Exception {
+    void abandonDiscardsIncompleteBatch() throws Exception {
         Path file = directory.resolve("store.db");
         try (StoreFixture fixture = new StoreFixture(file)) {
             fixture.txn("a=1");
@@ -157,7 +160,7 @@ class CrashTest {
     }
 
     @Test
-    void startsOverWhereALifeEndedWhileTheDatabaseWasMade() throws Exception {
+    void opensEmptyFileLeftByCrashDuringCreation() throws Exception {
         Path file = directory.resolve("store.db");
         Files.createFile(file);
 

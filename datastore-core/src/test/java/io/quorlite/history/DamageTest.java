@@ -29,7 +29,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Flipped bits: whatever they hit, the store answers right or not at all. */
+/** Corrupts the database file and checks that the store either returns correct data or fails. */
 @SingleJdk
 class DamageTest {
     private static final long SEED = 20261120 + Seeds.first();
@@ -48,7 +48,7 @@ class DamageTest {
         try (StoreFixture fixture = new StoreFixture(file)) {
             for (int i = 0; i < 120; i++) {
                 int n = i;
-                int bytes = i % 10 == 0 ? 9000 : random.nextInt(300); // some go on in overflow pages
+                int bytes = i % 10 == 0 ? 9000 : random.nextInt(300); // some values need overflow pages
                 fixture.batch(() -> {
                     KeySpace keys = fixture.store.keySpace();
                     Bytes key = Bytes.utf8("/registry/things/" + n % 50);
@@ -134,7 +134,7 @@ class DamageTest {
     }
 
     @Test
-    void openStoreServesNothingThatAFlipChanged() throws Exception {
+    void storeNeverReturnsDataChangedByBitFlip() throws Exception {
         Random random = new Random(SEED);
         byte[] original = Files.readAllBytes(file);
         int found = 0;
@@ -157,7 +157,7 @@ class DamageTest {
     }
 
     @Test
-    void noticesDamageThatComesWhileItIsOpen() throws Exception {
+    void detectsCorruptionWhileOpen() throws Exception {
         try (StoreFixture fixture = StoreFixture.withoutHotRows(directory.resolve("live.db"))) {
             fixture.txn("a=needle-needle-needle");
             fixture.txn("b=1");
@@ -168,7 +168,7 @@ class DamageTest {
             fixture.store.persist();
             String raw = Files.readString(fixture.file, StandardCharsets.ISO_8859_1);
             flip(fixture.file, raw.indexOf("needle-needle"), 3);
-            fixture.txn("b=2"); // what readers have cached is out of date now
+            fixture.txn("b=2"); // invalidates the readers' page caches
 
             assertThatThrownBy(() -> fixture.dump(KeySpace.LATEST))
                     .isInstanceOf(CorruptDatabaseException.class)
@@ -183,10 +183,10 @@ class DamageTest {
         }
     }
 
-    /** Superseded rows are deleted many at a time; one that is not there must not pass for deleted. */
+    /** Superseded rows are deleted in runs, and a missing row must not be counted as deleted. */
     @Test
-    void compactionNoticesARowThatIsGone() throws Exception {
-        for (int lost : List.of(2, 5, 9)) { // the first, one between and the last that a compaction at 10 removes
+    void compactionDetectsMissingRow() throws Exception {
+        for (int lost : List.of(2, 5, 9)) { // the first, a middle and the last row that compaction at 10 removes
             StoreFixture fixture = new StoreFixture(directory.resolve("lost" + lost + ".db"));
             for (int i = 0; i < 10; i++) {
                 fixture.txn("a=" + i);
@@ -207,7 +207,7 @@ class DamageTest {
     }
 
     @Test
-    void noticesRowsThatAreGone() throws Exception {
+    void verifyAndOpenDetectMissingRows() throws Exception {
         for (String loss : List.of(
                 "DELETE FROM history WHERE revision >> 20 = 90",
                 "DELETE FROM lease WHERE id = 2",

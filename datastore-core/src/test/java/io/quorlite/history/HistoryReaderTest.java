@@ -12,11 +12,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 class HistoryReaderTest {
     /**
-     * A read is let in and then waits for a connection, while a compaction comes and its
-     * sweep takes the rows: no damage.
+     * A compaction can delete the rows while an accepted read waits for a connection. That must not be reported as
+     * corruption.
      */
     @Test
-    void rowsThatWereSweptBeforeTheFirstWasReadAreCompacted(@TempDir Path directory) throws IOException {
+    void reportsCompactedIfRowsWereSweptBeforeReadStarted(@TempDir Path directory) throws IOException {
         Path file = directory.resolve("store.db");
         StorePosition position;
         try (StoreFixture fixture = new StoreFixture(file)) {

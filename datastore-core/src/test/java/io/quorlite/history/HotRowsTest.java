@@ -21,7 +21,7 @@ class HotRowsTest {
     private final KeyHistory history = new KeyHistory();
 
     @Test
-    void findsWhatItKeepsAndNothingElse() {
+    void findsOnlyCachedRows() {
         KeyValue kv = row(5, 100);
         hot.keep(history, Revision.pack(5, 0), kv);
 
@@ -32,7 +32,7 @@ class HotRowsTest {
     }
 
     @Test
-    void findsAFewVersionsOfAKeyInWhateverOrderTheyCame() {
+    void findsSeveralVersionsOfKeyInAnyInsertionOrder() {
         for (long main : new long[] {7, 5, 6}) {
             hot.keep(history, Revision.pack(main, 0), row(main, 10));
         }
@@ -43,14 +43,14 @@ class HotRowsTest {
     }
 
     @Test
-    void leavesLargeValuesOut() {
+    void doesNotCacheLargeValues() {
         hot.keep(history, Revision.pack(5, 0), row(5, HotRows.VALUE_BYTES_MAX + 1));
 
         assertThat(find(history, 5, true)).isNull();
     }
 
     @Test
-    void givesUpWhatIsOldestAndNeverMistakesItForAnother() {
+    void evictsOldestRowsAndNeverReturnsWrongRow() {
         Random random = new Random(3);
         KeyHistory[] histories = new KeyHistory[2_000];
         for (int main = 0; main < histories.length; main++) {
@@ -73,7 +73,7 @@ class HotRowsTest {
     }
 
     @Test
-    void growsOnlyWhereRowsAreFetchedThatItNoLongerHas() {
+    void growsOnlyAfterCacheMisses() {
         HotRows roomy = new HotRows(16L * HotRows.SLAB_BYTES);
         KeyHistory[] histories = new KeyHistory[64];
         for (int i = 0; i < histories.length; i++) {
@@ -88,7 +88,7 @@ class HotRowsTest {
         assertThat(heldAfterARound(roomy, histories, false)).isEqualTo(histories.length);
     }
 
-    /** Eight mebibytes of rows go in. Returns how many of them are there afterwards. */
+    /** Adds 8 MiB of rows and returns how many keys are still cached afterwards. */
     private static long heldAfterARound(HotRows rows, KeyHistory[] histories, boolean fetched) {
         for (int main = 0; main < histories.length; main++) {
             KeyValue kv = row(main, 8 * HotRows.SLAB_BYTES / histories.length / 2);
@@ -106,7 +106,7 @@ class HotRowsTest {
     }
 
     @Test
-    void readersBesideAWriterGetWholeRowsOnly() throws Exception {
+    void concurrentReadersNeverSeeTornRows() throws Exception {
         AtomicBoolean done = new AtomicBoolean();
         AtomicLong written = new AtomicLong();
         AtomicReference<String> wrong = new AtomicReference<>();

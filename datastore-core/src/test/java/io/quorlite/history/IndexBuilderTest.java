@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the builder makes is what the index would have become of the same versions, one by one. */
+/** Checks that the builder produces the same index as appending the same versions one by one. */
 class IndexBuilderTest {
     private final IndexBuilder builder = new IndexBuilder();
     private final KeyIndex index = new IndexBuilder().build();
@@ -29,7 +29,7 @@ class IndexBuilderTest {
     }
 
     @Test
-    void fillsChunksWithKeysThatComeInOrder() {
+    void sequentialKeysFillChunksCompletely() {
         for (int i = 0; i < 10 * KeyChunk.KEYS_MAX; i++) {
             add(i, true);
         }
@@ -40,7 +40,7 @@ class IndexBuilderTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4})
     @Full
-    void answersAsTheIndexDoes(long seed) {
+    void builtIndexMatchesIncrementalIndex(long seed) {
         Random random = new Random(seed);
         int keys = 1 + random.nextInt(3_000);
         double deletions = random.nextDouble() / 2;
@@ -60,7 +60,10 @@ class IndexBuilderTest {
         assertSame(built, random, keys);
     }
 
-    /** A tombstone may be a key's first version, where a compaction took those before. */
+    /**
+     * Adds a version to both. A key's first version may be a tombstone, as it is after a compaction removed the earlier
+     * ones.
+     */
     private void add(int number, boolean alive) {
         long packed = Revision.pack(++main, 0);
         assertThat(builder.append(key(number), packed, !alive, alive ? main : 0, alive ? 1 : 0))

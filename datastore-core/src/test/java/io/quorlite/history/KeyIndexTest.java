@@ -19,7 +19,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class KeyIndexTest {
     private final KeyIndex index = new IndexBuilder().build();
-    private final TreeMap<Bytes, TreeMap<Long, Boolean>> model = new TreeMap<>(); // versions; whether alive
+    // per key: packed revision to liveness
+    private final TreeMap<Bytes, TreeMap<Long, Boolean>> model = new TreeMap<>();
     private long main = 1;
 
     @Test
@@ -30,7 +31,7 @@ class KeyIndexTest {
     }
 
     @Test
-    void fillsChunksWithKeysThatComeInOrder() {
+    void sequentialKeysFillChunksCompletely() {
         for (int i = 0; i < 10 * KeyChunk.KEYS_MAX; i++) {
             write(key(i), true);
         }
@@ -41,7 +42,7 @@ class KeyIndexTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4})
-    void answersAsAMapDoes(long seed) {
+    void matchesSortedMapModel(long seed) {
         Random random = new Random(seed);
         int keys = 1 + random.nextInt(2_000);
         long compacted = 0;
@@ -61,7 +62,7 @@ class KeyIndexTest {
     }
 
     @Test
-    void forgetsChunksWhoseKeysAreGone() {
+    void compactionRemovesEmptiedChunks() {
         for (int i = 0; i < 2_000; i++) {
             write(key(i), true);
         }
@@ -76,14 +77,14 @@ class KeyIndexTest {
     }
 
     @Test
-    void findsAKeyThatCameBackAfterACompactionForgotIt() {
+    void findsKeyRecreatedAfterCompactionRemovedIt() {
         Bytes key = key(1);
         write(key, true);
         write(key, false);
         assertThat(index.latest(key)).isNull();
 
         index.compact(null, 100, main, packed -> {});
-        write(key(2), true); // a main revision behind the tombstone's, which the next compaction takes away
+        write(key(2), true); // advances the revision, so the next compaction removes the tombstone
         index.latest(key);
         index.compact(null, 100, main, packed -> {});
         write(key, true);
@@ -92,11 +93,11 @@ class KeyIndexTest {
     }
 
     @Test
-    void countsRightBesideAWriter() throws Exception {
+    void countsCorrectlyDuringConcurrentWrites() throws Exception {
         AtomicLong visible = new AtomicLong(Revision.lastOf(1));
         AtomicBoolean done = new AtomicBoolean();
         AtomicReference<String> wrong = new AtomicReference<>();
-        // Key i is born at revision 2 + i and never dies: at revision r there are r - 1.
+        // Key i is created at revision 2 + i and never deleted, so there are r - 1 keys at revision r.
         Thread reader = new Thread(() -> {
             while (!done.get() && wrong.get() == null) {
                 long limit = visible.get();

@@ -13,9 +13,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What every {@link KeySpace} does for its writer. */
+/** The contract that every {@link KeySpace} implementation must fulfil for its writer. */
 abstract class KeySpaceContractTest {
-    /** An empty key space that can be written to. */
+    /** Returns an empty, writable key space. */
     abstract KeySpace keySpace();
 
     private static Bytes key(int... bytes) {
@@ -70,7 +70,7 @@ abstract class KeySpaceContractTest {
     }
 
     @Test
-    void carriesEveryFieldOfAVersion() {
+    void preservesEveryFieldOfVersion() {
         KeySpace keys = keySpace();
         KeyValue first = new KeyValue(Bytes.utf8("k"), Bytes.utf8("1"), 2, 2, 1, -7);
         KeyValue second = new KeyValue(Bytes.utf8("k"), Bytes.EMPTY, 2, 3, 2, Long.MAX_VALUE);
@@ -89,7 +89,7 @@ abstract class KeySpaceContractTest {
     }
 
     @Test
-    void keyComesToLifeAgainAfterItsDeletion() {
+    void keyCanBeRecreatedAfterDeletion() {
         KeySpace keys = keySpace();
         put(keys, "a", "1");
         delete(keys, "a");
@@ -131,7 +131,7 @@ abstract class KeySpaceContractTest {
     }
 
     @Test
-    void scanEndsWhenTheVisitorHasEnough() {
+    void scanStopsWhenVisitorReturnsFalse() {
         KeySpace keys = keySpace();
         put(keys, "a", "1");
         put(keys, "b", "1");
@@ -147,7 +147,7 @@ abstract class KeySpaceContractTest {
     }
 
     @Test
-    void compactionChangesNothingFromItsRevisionOn() {
+    void compactionPreservesReadsAtAndAboveItsRevision() {
         KeySpace keys = keySpace();
         put(keys, "a", "1");
         put(keys, "a", "2");

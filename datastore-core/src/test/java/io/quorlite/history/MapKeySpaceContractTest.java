@@ -3,7 +3,7 @@ package io.quorlite.history;
 import io.quorlite.mvcc.KeySpace;
 import io.quorlite.mvcc.MapKeySpace;
 
-/** The model keeps the contract, too. */
+/** Runs the {@link KeySpace} contract tests against the in-memory reference model. */
 class MapKeySpaceContractTest extends KeySpaceContractTest {
     private final KeySpace keys = new MapKeySpace();
 

@@ -10,7 +10,10 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The model: every version ever written, in a list, never compacted. What may be asked of it the caller decides. */
+/**
+ * A reference model that keeps every version in a list and never compacts. The caller must avoid querying compacted
+ * revisions.
+ */
 final class NaiveHistory {
     private final List<KeyValue> versions = Collections.synchronizedList(new ArrayList<>());
 

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** That gaps between rows come free, and that the rows stay what they are. */
+/** Tests that defragmentation reclaims the gaps between rows and does not change the rows. */
 final class PackingTest {
     private static final int KEYS = 6_000;
 
@@ -39,13 +39,13 @@ final class PackingTest {
 
     private void pack() {
         while (!fixture.store.packSlice(true)) {
-            // until nothing is left
+            // run to completion
         }
     }
 
-    /** Pages that are half empty are joined with no others by SQLite itself. */
+    /** SQLite does not merge half-empty pages automatically. */
     @Test
-    void gapsBetweenTheRowsThatStayComeFree() {
+    void reclaimsGapsBetweenRemainingRows() {
         long full = fixture.store.size().inUseBytes();
         fixture.batch(() -> {
             for (int i = 0; i < KEYS; i++) {
@@ -68,12 +68,12 @@ final class PackingTest {
                 .isLessThan(full * 65 / 100);
         assertThat(fixture.dump(revision)).isEqualTo(rows);
         assertThat(fixture.store.hash(0)).isEqualTo(hash);
-        fixture.reopen(); // which compares the number of rows and their checksums
+        fixture.reopen(); // reopening verifies the row count and checksums
         assertThat(fixture.dump(revision)).isEqualTo(rows);
     }
 
     @Test
-    void rowsThatAreCloseStayWhereTheyAre() {
+    void leavesDenseDatabaseUnchanged() {
         long full = fixture.store.size().totalBytes();
 
         pack();
@@ -83,7 +83,7 @@ final class PackingTest {
     }
 
     @Test
-    void withoutRoomOnlyFreePagesAreGivenBack() {
+    void releasesOnlyFreePagesIfRowsMayNotMove() {
         long full = fixture.store.size().totalBytes();
         fixture.batch(() -> {
             for (int i = 0; i < KEYS / 2; i++) {
@@ -95,7 +95,7 @@ final class PackingTest {
         long used = fixture.store.size().inUseBytes();
 
         while (!fixture.store.packSlice(false)) {
-            // until nothing is left
+            // run to completion
         }
 
         assertThat(fixture.store.size().totalBytes()).isEqualTo(used).isLessThan(full * 7 / 10);

@@ -59,7 +59,7 @@ class SqliteStoreTest {
     }
 
     @Test
-    void batchBecomesVisibleAtCommitAsAWhole() {
+    void batchBecomesVisibleAtomicallyAtCommit() {
         store.begin();
         fixture.change("a=1");
         fixture.change("a=2", "b=1");
@@ -77,7 +77,7 @@ class SqliteStoreTest {
     }
 
     @Test
-    void keepsEverythingOverAReopen() {
+    void keepsAllDataAcrossReopen() {
         fixture.batch(() -> {
             store.clusterId(42);
             store.saveLease(new Lease(5, 60, 0));
@@ -152,9 +152,10 @@ class SqliteStoreTest {
     }
 
     @Test
-    void historyFromTheCompactedRevisionHasTheNewestVersionOfAKeyWrittenTwice() {
+    void historyAtCompactedRevisionHasOnlyNewestVersionOfKey() {
         fixture.txn("a=1", "b=1");
-        fixture.txn("a=2", "c=1", "-a", "b=2", "b=3"); // the first row goes, one in the middle, and the last stays
+        // compaction drops the first row and a middle one, and keeps the last
+        fixture.txn("a=2", "c=1", "-a", "b=2", "b=3");
         fixture.txn("d=1");
         assertThat(fixture.events(3, 4)).isEqualTo("a=2@3<a=1@2 c=1@3 -a@3<a=1@2 b=2@3<b=1@2 b=3@3<b=1@2 d=1@4");
 
@@ -169,11 +170,11 @@ class SqliteStoreTest {
     }
 
     /**
-     * As a transaction with more changes than a revision has room for leaves it; all its rows but
-     * the last ones are compacted away.
+     * Builds the state that a transaction leaves if it overflows its main revision, after compaction has removed all
+     * but its last rows.
      */
     @Test
-    void historyGoesOnBehindARevisionThatIsFull() throws Exception {
+    void historyContinuesAfterFullMainRevision() throws Exception {
         Bytes key = Bytes.utf8("k");
         fixture.store.close();
         try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + fixture.file);
@@ -216,7 +217,7 @@ class SqliteStoreTest {
     }
 
     @Test
-    void writerFindsThePreviousVersionThoughItsBatchCompactsIt() {
+    void writerFindsPreviousVersionCompactedInSameBatch() {
         fixture.txn("a=1");
         store.begin();
         fixture.change("a=2");
@@ -230,7 +231,7 @@ class SqliteStoreTest {
     }
 
     @Test
-    void historyStopsBetweenRevisionsAtItsBounds() {
+    void historyStopsAtRevisionBoundaryWhenLimitIsReached() {
         fixture.txn("a=1", "b=1", "c=1");
         fixture.txn("a=2", "b=2");
         fixture.txn("a=3");
@@ -254,7 +255,7 @@ class SqliteStoreTest {
     }
 
     @Test
-    void readOfTheNewestThatACompactionOvertakesIsMadeAgain() {
+    void retriesLatestReadAfterConcurrentCompaction() {
         fixture.txn("a=1", "b=1");
         List<String> views = new ArrayList<>();
 
@@ -273,7 +274,7 @@ class SqliteStoreTest {
     }
 
     @Test
-    void readOfAnOldRevisionThatACompactionOvertakesIsRefused() {
+    void rejectsOldReadAfterConcurrentCompaction() {
         fixture.txn("a=1", "b=1");
         fixture.txn("a=2");
         fixture.txn("a=3");
@@ -287,7 +288,7 @@ class SqliteStoreTest {
     }
 
     @Test
-    void historyThatACompactionOvertakesIsRefused() {
+    void rejectsHistoryReadAfterConcurrentCompaction() {
         fixture.txn("a=1", "b=1");
         fixture.txn("a=2");
         fixture.txn("a=3");
@@ -309,7 +310,7 @@ class SqliteStoreTest {
     }
 
     @Test
-    void refusesChangesThatDoNotFollow() {
+    void rejectsOutOfOrderChanges() {
         KeyValue kv = new KeyValue(Bytes.utf8("k"), Bytes.EMPTY, 2, 2, 1, 0);
         assertThatThrownBy(() -> store.keySpace().append(new Revision(2, 0), kv))
                 .isInstanceOf(IllegalStateException.class);
@@ -330,7 +331,7 @@ class SqliteStoreTest {
     }
 
     @Test
-    void hashIgnoresHowFarRowsWereRemoved() {
+    void hashIsIndependentOfSweepProgress() {
         for (int i = 0; i < 20; i++) {
             fixture.txn("a=" + i, "b=" + i);
         }
@@ -351,7 +352,7 @@ class SqliteStoreTest {
     }
 
     @Test
-    void givesPagesBackAfterCompaction() {
+    void releasesPagesAfterCompaction() {
         String value = "x".repeat(3000);
         for (int i = 0; i < 100; i++) {
             fixture.batch(() -> {
@@ -364,7 +365,7 @@ class SqliteStoreTest {
         fixture.compact(store.position().revision());
 
         while (!store.compactSlice(1000)) {
-            // until nothing is left
+            // run to completion
         }
 
         DatabaseSize swept = store.size();
@@ -398,7 +399,7 @@ class SqliteStoreTest {
     }
 
     @Test
-    void resumesRemovalAfterARestart() throws Exception {
+    void resumesSweepAfterRestart() throws Exception {
         for (int i = 0; i < 50; i++) {
             fixture.txn("a=" + i);
         }
@@ -471,7 +472,7 @@ class SqliteStoreTest {
     }
 
     @Test
-    void refusesADatabaseThatIsNotOurs() throws Exception {
+    void rejectsDatabaseOfAnotherApplication() throws Exception {
         Path file = directory.resolve("other.db");
         try (var connection = java.sql.DriverManager.getConnection("jdbc:sqlite:" + file);
                 var statement = connection.createStatement()) {

@@ -32,7 +32,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A backup that comes through the log, on members that get there by different ways. */
+/**
+ * Tests restoring a backup through the log, on members that reach the restore by log replay, by snapshot or after a
+ * crash.
+ */
 class StagedBackupTest {
     private static final long ID = -5;
     private static final long REVISION = 2_000_000_000;
@@ -61,7 +64,7 @@ class StagedBackupTest {
     }
 
     @Test
-    void allGetToTheSameStateByTheLogByACopyAndAfterACrash() throws IOException {
+    void restoreGivesSameStateViaLogSnapshotAndCrashRecovery() throws IOException {
         Member first = open("first");
         first.apply(put("old", "1", 0));
         first.apply(new Command.SystemWrite(SystemTxn.put("kept", Bytes.utf8("1"))));
@@ -76,7 +79,7 @@ class StagedBackupTest {
         }
         first.store.copyTo(directory.resolve("third"));
         first.store.close();
-        second.store.abandon(); // as a crash leaves it
+        second.store.abandon(); // simulates a crash
 
         List<Object> states = new ArrayList<>();
         for (String name : List.of("first", "second", "third")) {
@@ -102,7 +105,7 @@ class StagedBackupTest {
     }
 
     @Test
-    void anOlderProgramDoesNotOpenADatabaseThatIsToHaveOtherData() throws IOException {
+    void markingBackupForLoadingRaisesSchemaVersion() throws IOException {
         Member member = open("member");
         member.apply(new RestoreStep.Begin(ID, backup.length));
         member.apply(piece(0, backup.length));
@@ -115,7 +118,7 @@ class StagedBackupTest {
     }
 
     @Test
-    void aKillWhileItIsLoadedIsGoneOnFrom() throws IOException {
+    void completesRestoreInterruptedByCrash() throws IOException {
         Member member = open("member");
         member.apply(put("old", "1", 0));
         HistoryHash old = member.store.hash(0);
@@ -144,11 +147,11 @@ class StagedBackupTest {
     }
 
     @Test
-    void aFileWithoutItsNewestChangesIsLeftAsItIs() throws IOException {
+    void loadRejectsFileThatLacksItsNewestChanges() throws IOException {
         Member member = open("member");
         member.apply(new RestoreStep.Begin(ID, backup.length));
         member.apply(piece(0, backup.length));
-        member.store.persist(); // moves all until now
+        member.store.persist(); // checkpoints everything so far into the file
         member.apply(load(hash(member), REVISION));
         Staging staging = Objects.requireNonNull(member.machine.staging());
         Path file = Files.copy(directory.resolve("member"), directory.resolve("behind"));
@@ -161,14 +164,14 @@ class StagedBackupTest {
     }
 
     @Test
-    void whatWasThereBeforeIsABackupWithTheHashThatTheStoreHad() throws IOException {
+    void replacedDatabaseKeepsItsHashAndConvertsToBackup() throws IOException {
         Member member = open("member");
         for (String value : List.of("1", "2", "3")) {
             member.apply(put("a", value, 0));
             member.apply(put("gone", value, 0));
         }
         member.apply(new Command.Write(Txn.of(new Op.DeleteRange(KeyRange.single(Bytes.utf8("gone")), false))));
-        member.apply(new Command.Compact(5)); // and its rows are still there
+        member.apply(new Command.Compact(5)); // the superseded rows are not swept
         HistoryHash hash = member.store.hash(0);
         member.apply(new RestoreStep.Begin(ID, backup.length));
         member.apply(piece(0, backup.length));
@@ -189,14 +192,14 @@ class StagedBackupTest {
     }
 
     @Test
-    void stepsThatDoNotFollowChangeNothing() throws IOException {
+    void invalidRestoreStepsChangeNothing() throws IOException {
         Member member = open("member");
         member.apply(new RestoreStep.Begin(ID, backup.length));
         member.apply(piece(0, 10));
         long before = member.machine.stateHash();
 
         for (RestoreStep step : List.of(
-                new RestoreStep.Begin(ID, backup.length), // again, as one whose answer was lost
+                new RestoreStep.Begin(ID, backup.length), // a retry after a lost response
                 piece(0, 10),
                 piece(11, 20),
                 new RestoreStep.Piece(ID, 10, Bytes.EMPTY),
@@ -243,7 +246,7 @@ class StagedBackupTest {
         return member;
     }
 
-    /** A store with its machine; each command is a batch of its own. */
+    /** A store with its state machine. Each command is applied as its own batch. */
     private static final class Member {
         final SqliteStore store;
         final KvStateMachine machine;
@@ -269,7 +272,7 @@ class StagedBackupTest {
             store.begin();
             Outcome outcome = machine.apply(command, 1);
             store.commit(store.position().appliedIndex() + 1, 1, machine.stateHash());
-            store.save(); // copies and crashes come in between
+            store.save(); // so that copies and simulated crashes include it
             return outcome;
         }
     }

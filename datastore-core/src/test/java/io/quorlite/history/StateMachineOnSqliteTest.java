@@ -32,14 +32,19 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.Tuple;
 
-/** The state machine on SQLite and on maps: the same commands have the same outcomes, rows, leases and hashes. */
+/**
+ * Runs the state machine on SQLite and on in-memory maps, and checks that the same commands produce the same outcomes,
+ * rows, leases and hashes.
+ */
 @Full
 class StateMachineOnSqliteTest {
     /**
-     * @param commands one batch
-     * @param reads what readers ask afterwards
-     * @param sliceRows how much of a compaction is done then
-     * @param reopen whether the store is left without a close and opened again
+     * One step of a random scenario.
+     *
+     * @param commands the commands of one batch
+     * @param reads the reads to compare afterwards
+     * @param sliceRows the size of the compaction slice to run after the batch
+     * @param reopen whether to abandon and reopen the store
      */
     record Step(List<Command> commands, List<Op.Range> reads, int sliceRows, boolean reopen) {}
 
@@ -67,7 +72,7 @@ class StateMachineOnSqliteTest {
     }
 
     @Property(tries = 60, edgeCases = EdgeCasesMode.NONE)
-    void doesOnSqliteWhatItDoesOnMaps(@ForAll("steps") List<Step> steps) throws IOException {
+    void sqliteStoreMatchesInMemoryModel(@ForAll("steps") List<Step> steps) throws IOException {
         Path directory = Files.createTempDirectory("state-machine");
         MapKeySpace keys = new MapKeySpace();
         MemoryLeaseStore leases = new MemoryLeaseStore();

@@ -14,7 +14,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** A store with short ways to write to it. Each transaction is a batch of its own, at the next log index. */
+/** A store with shorthand methods for writing. Each transaction is its own batch, at the next log index. */
 final class StoreFixture implements AutoCloseable {
     final Path file;
     final List<Throwable> fatal = Collections.synchronizedList(new ArrayList<>());
@@ -32,7 +32,7 @@ final class StoreFixture implements AutoCloseable {
         this.store = open();
     }
 
-    /** One that reads every row from the database. */
+    /** Creates a fixture without a row cache, so that every row is read from the database. */
     static StoreFixture withoutHotRows(Path file) {
         return new StoreFixture(file, 0);
     }
@@ -50,7 +50,7 @@ final class StoreFixture implements AutoCloseable {
         store = open();
     }
 
-    /** One batch. */
+    /** Runs {@code changes} as one batch and commits it. */
     void batch(Runnable changes) {
         store.begin();
         changes.run();
@@ -67,14 +67,15 @@ final class StoreFixture implements AutoCloseable {
     }
 
     /**
-     * One transaction, {@code key=value} puts and {@code -key} deletes, in a batch of its own. Returns its revision.
+     * Runs one transaction in its own batch and returns its revision. {@code key=value} is a put and {@code -key} a
+     * deletion.
      */
     long txn(String... changes) {
         batch(() -> change(changes));
         return store.position().revision();
     }
 
-    /** One transaction in the batch that is open. */
+    /** Runs one transaction in the open batch. */
     void change(String... changes) {
         KeySpace keys = store.keySpace();
         long main = keys.currentRevision() + 1;
@@ -89,7 +90,7 @@ final class StoreFixture implements AutoCloseable {
         keys.complete(main);
     }
 
-    /** The version that a put of {@code key} makes in the next main revision. */
+    /** Returns the version that a put of {@code key} creates in the next main revision. */
     static KeyValue put(KeySpace keys, Bytes key, Bytes value, long lease) {
         long main = keys.currentRevision() + 1;
         KeyState state = keys.latest(key);
@@ -104,11 +105,11 @@ final class StoreFixture implements AutoCloseable {
 
     void sweep() {
         while (!store.compactSlice(3)) {
-            // until nothing is left
+            // run to completion
         }
     }
 
-    /** What is alive, as {@code key=value@mod} joined by spaces. */
+    /** Returns the keys at {@code revision} as space-separated {@code key=value@modRevision} items. */
     static String dump(KeySpace keys, long revision) {
         List<String> rows = new ArrayList<>();
         keys.scan(KeyRange.all(), revision, true, kv -> rows.add(text(kv)));

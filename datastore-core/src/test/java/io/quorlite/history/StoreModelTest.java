@@ -27,8 +27,8 @@ import net.jqwik.api.Tuple;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Random histories on two stores that differ only in when rows are removed and when they are reopened, against
- * a model that keeps everything.
+ * Runs random histories on two stores that differ in when they delete compacted rows and reopen, and compares both with
+ * a model that keeps every version.
  */
 @SingleJdk
 @Full
@@ -37,17 +37,20 @@ class StoreModelTest {
 
     /** A step of a history. */
     sealed interface Step {
-        /** One bit for each key that is put, and for each that is deleted afterwards, if it is alive then. */
+        /**
+         * A transaction, with one bit per key: it puts the keys in {@code puts} and then deletes the existing keys in
+         * {@code deletes}.
+         */
         record Transaction(int puts, int deletes, int valueBytes) implements Step {}
 
-        /** Compacts so far behind the newest revision. */
+        /** Compacts to {@code back} revisions before the newest. */
         record Compact(int back) implements Step {}
 
         record Slice(int rows) implements Step {}
 
         record Reopen(boolean clean) implements Step {}
 
-        /** Looks, writes what is not written yet, and looks again. */
+        /** Verifies the stores, saves their pending batches, and verifies them again. */
         record Save() implements Step {}
     }
 
@@ -73,7 +76,7 @@ class StoreModelTest {
     }
 
     @Property(tries = 40)
-    void behavesAsTheModelAndHashesAlikeWheneverRowsAreRemoved(@ForAll("steps") List<Step> steps) throws IOException {
+    void matchesModelAndHashesEquallyRegardlessOfSweepTiming(@ForAll("steps") List<Step> steps) throws IOException {
         Path directory = Files.createTempDirectory("store-model");
         try (StoreFixture sliced = new StoreFixture(directory.resolve("sliced.db"));
                 StoreFixture lazy = StoreFixture.withoutHotRows(directory.resolve("lazy.db"))) {

@@ -21,13 +21,14 @@ class StoreWalTest {
     @Full
     void walStaysBoundedUnderASteadyLoadWithReaders() throws Exception {
         try (StoreFixture fixture = new StoreFixture(directory.resolve("store.db"))) {
-            assertThat(largestWal(fixture, 640)).isLessThan(2 * Checkpointer.WAL_BYTES_MAX); // of 160 MiB
+            // 160 MiB are written in total
+            assertThat(largestWal(fixture, 640)).isLessThan(2 * Checkpointer.WAL_BYTES_MAX);
             assertThat(fixture.fatal).isEmpty();
         }
     }
 
     @Test
-    void aFullDiskGetsTheWalBackAndKeepsItShort() throws Exception {
+    void lowDiskModeTruncatesWalAndKeepsItSmall() throws Exception {
         try (StoreFixture fixture = new StoreFixture(directory.resolve("store.db"))) {
             assertThat(largestWal(fixture, 200)).isGreaterThan(4 * Checkpointer.WAL_BYTES_SPARING);
 
@@ -43,7 +44,7 @@ class StoreWalTest {
         return DatabaseFiles.sibling(fixture.file, "-wal");
     }
 
-    /** Writes so many values of a quarter of a mebibyte, each read after it. */
+    /** Writes the given number of 256 KiB values, reads each back, and returns the largest WAL size seen. */
     private static long largestWal(StoreFixture fixture, int values) throws Exception {
         byte[] value = new byte[256 << 10];
         long largest = 0;

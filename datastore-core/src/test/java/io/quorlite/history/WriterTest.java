@@ -13,9 +13,9 @@ class WriterTest {
     @TempDir
     Path temp;
 
-    /** The thread that had it committed may be another, and tell it later. */
+    /** The commit may have failed on another thread that has not reported the error yet. */
     @Test
-    void whoWritesAfterACommitThatFailedHearsWhatFailed() throws Exception {
+    void beginRethrowsEarlierCommitFailure() throws Exception {
         SqliteDatabase<RowReader> database = SqliteStore.openLoaded(temp.resolve("a.db"), 1);
         try (Statement statement = database.writer().createStatement()) {
             statement.execute("PRAGMA foreign_keys = ON");
@@ -23,7 +23,7 @@ class WriterTest {
             statement.execute("CREATE TABLE child(a REFERENCES parent DEFERRABLE INITIALLY DEFERRED)");
             Writer writer = new Writer(database.writer(), MetaTable.read(database.writer()));
             writer.begin();
-            statement.execute("INSERT INTO child VALUES (1)"); // which no commit takes
+            statement.execute("INSERT INTO child VALUES (1)"); // violates a deferred constraint, so the commit fails
             writer.leave();
 
             assertThatThrownBy(writer::save).isInstanceOf(StorageException.class);

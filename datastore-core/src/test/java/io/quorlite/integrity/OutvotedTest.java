@@ -15,8 +15,9 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Who is replaced by whose data. One member's data goes wrong once, which shows only when it is used, and databases are sent to
- * and fro: nobody whose data is right is ever taken for wrong, however many have the same fault.
+ * A model check of divergence detection. One member's data becomes wrong once, the fault shows only when the data is
+ * used, and snapshots are sent between members. A member with correct data must never be judged diverged, however many
+ * others share the fault.
  */
 @SingleJdk
 class OutvotedTest {
@@ -24,10 +25,10 @@ class OutvotedTest {
     private static final int WALKS = 500;
     private static final int WALK_LENGTH = 40;
 
-    /** So many of the first steps are what happens most of the time. */
+    /** The number of steps at the start of the step list that random walks choose most often. */
     private static final int COMMON = 3;
 
-    /** A member's database, and what it tells of it. */
+    /** A model of a member's database and the hashes that it reports. */
     private record Data(boolean wrong, long hash, Hashes hashes) {
         static final Data EMPTY = new Data(false, 0, new Hashes(new TreeMap<>(), new TreeMap<>(), Set.of()));
 
@@ -46,7 +47,7 @@ class OutvotedTest {
             return new Data(wrong, hash, new Hashes(byIndex, new TreeMap<>(), Set.of()));
         }
 
-        /** As a {@link HashTrail} does it. */
+        /** Records a content comparison in the same way as {@link HashTrail}. */
         Data comparedWith(Set<Long> members) {
             return hashes.comparedWith().containsAll(members)
                     ? this
@@ -54,7 +55,7 @@ class OutvotedTest {
         }
     }
 
-    /** Members 1 to n, of whom the last ones may be learners, and what the leader has heard. */
+    /** Members 1 to n, of which the last ones may be learners, and the reports that the leader has received. */
     private static final class Cluster {
         final TreeMap<Long, Data> members = new TreeMap<>();
         final TreeMap<Long, Hashes> told = new TreeMap<>();
@@ -62,8 +63,8 @@ class OutvotedTest {
         long leader = 1;
         long index = 1;
         boolean failed;
-        int outvoted; // how often somebody was told so
-        Data right = Data.EMPTY.apply(1, true); // of who has applied the whole log by itself, without a fault
+        int outvoted; // how often a member was told that it had diverged
+        Data right = Data.EMPTY.apply(1, true); // the data of a member that applied the whole log without a fault
 
         Cluster(int voters) {
             this(voters, 0);
@@ -114,7 +115,10 @@ class OutvotedTest {
             members.put(id, member(id).opened(index));
         }
 
-        /** As a member does it every few seconds; it hears whether it is outvoted. What the others told last may be old. */
+        /**
+         * Simulates a member's periodic report to the leader, which responds whether the member has diverged. Other
+         * members' reports may be stale.
+         */
         void tell(long id) {
             told.put(id, member(id).hashes());
             if (comparison().outvoted().containsKey(id)) {
@@ -179,14 +183,14 @@ class OutvotedTest {
     }
 
     @Test
-    void nobodyWhoIsRightIsOutvotedInAnyShortStoryOfThree() {
+    void correctMemberIsNeverOutvotedInShortRunsWithThreeVoters() {
         Cluster begun = new Cluster(3);
         begun.tellAll();
         assertThat(tell(begun, steps(3), new ArrayList<>())).isGreaterThan(100_000);
     }
 
     @Test
-    void norInOneOfTwoVotersAndALearner() {
+    void correctMemberIsNeverOutvotedInShortRunsWithTwoVotersAndLearner() {
         Cluster begun = new Cluster(2, 1);
         begun.tellAll();
         assertThat(tell(begun, steps(3), new ArrayList<>())).isGreaterThan(100_000);
@@ -206,10 +210,13 @@ class OutvotedTest {
         return stories;
     }
 
-    /** One to five members; others lead, and members join with the whole log or a copy, get a vote, or lose it. */
+    /**
+     * Uses one to five members. Leadership changes, members join by log replay or snapshot, and members are promoted
+     * and demoted.
+     */
     @Test
     @Full
-    void norInLongOnes() {
+    void correctMemberIsNeverOutvotedInLongRandomRuns() {
         int found = 0;
         for (int seed = 0; seed < WALKS; seed++) {
             Random random = new Random(seed);
@@ -242,9 +249,11 @@ class OutvotedTest {
         return List.copyOf(ids).get(random.nextInt(ids.size()));
     }
 
-    /** It is told so at the third look only, when nobody has had the same as it for a while. */
+    /**
+     * A learner is notified only at the third comparison, when its content has not matched the others' for some time.
+     */
     @Test
-    void aLearnerThatGoesWrongIsOutvotedAndStaysSo() {
+    void divergedLearnerIsOutvotedAndStaysOutvoted() {
         for (int voters = 2; voters <= 3; voters++) {
             Cluster cluster = new Cluster(voters, 2);
             cluster.tellAll();
@@ -260,9 +269,9 @@ class OutvotedTest {
         }
     }
 
-    /** Nobody else can say which of the two is wrong. */
+    /** No other voter can confirm which side is wrong. */
     @Test
-    void anOnlyVoterOutvotesNobody() {
+    void singleVoterNeverOutvotesLearners() {
         Cluster cluster = new Cluster(1, 2);
         cluster.tellAll();
         cluster.fail(1);
@@ -274,13 +283,13 @@ class OutvotedTest {
     }
 
     @Test
-    void whoeverGoesWrongIsOutvotedByAllOthersIfTheyAreTwoAtLeast() {
+    void divergedMemberIsOutvotedIfAtLeastTwoOthersAgree() {
         for (int size = 1; size <= 5; size++) {
             for (long wrong = 1; wrong <= size; wrong++) {
                 Cluster cluster = new Cluster(size);
                 cluster.tellAll();
                 cluster.fail(wrong);
-                cluster.reopen(wrong); // a restart hides nothing
+                cluster.reopen(wrong); // a restart must not hide the fault
                 cluster.write(true);
                 cluster.tellAll();
 
@@ -295,7 +304,7 @@ class OutvotedTest {
     }
 
     @Test
-    void copiesOfWrongDataAreNoWitnesses() {
+    void memberThatInstalledWrongSnapshotIsNotWitness() {
         Cluster cluster = new Cluster(3);
         cluster.tellAll();
         cluster.fail(1);
@@ -321,9 +330,12 @@ class OutvotedTest {
         assertThat(cluster.comparison().outvoted()).isEmpty();
     }
 
-    /** A founder whose data went wrong, and one that was sent it, have the same as a whole; the third one has the log. */
+    /**
+     * A founding member with wrong data and a member that installed its snapshot have equal content. The third member
+     * replays the log and is correct.
+     */
     @Test
-    void whoJoinsIsNotOutvotedByWhoWasComparedWithoutIt() {
+    void joiningMemberIsNotOutvotedByMembersComparedWithoutIt() {
         Cluster cluster = new Cluster(2);
         cluster.fail(1);
         cluster.copy(1, 2);
@@ -339,9 +351,9 @@ class OutvotedTest {
         assertThat(cluster.comparison().verdict()).isEqualTo(Verdict.DIFFERENT);
     }
 
-    /** Once all have the same as a whole, it does not matter any more who got it from whom. */
+    /** After all members' content hashes have matched, it no longer matters which of them installed a snapshot. */
     @Test
-    void afterACopyWasComparedItIsAWitnessAgain() {
+    void memberIsWitnessAgainAfterSnapshotAndContentComparison() {
         Cluster cluster = new Cluster(3);
         cluster.copy(1, 2);
         cluster.copy(1, 3);

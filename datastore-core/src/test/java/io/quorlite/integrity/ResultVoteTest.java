@@ -15,7 +15,7 @@ class ResultVoteTest {
     }
 
     @Test
-    void mostVotersAreRight() {
+    void majorityOfVotersDecides() {
         assertThat(of(3, OWN, LEADERS)).isEqualTo(Verdict.OPEN);
         assertThat(of(3, OWN, LEADERS, LEADERS)).isEqualTo(Verdict.LEADERS);
         assertThat(of(3, OWN, LEADERS, OWN)).isEqualTo(Verdict.OWN);
@@ -24,14 +24,14 @@ class ResultVoteTest {
     }
 
     @Test
-    void whereNobodyHasMostItIsAsClientsWereTold() {
+    void leadersResultsWinWithoutMajority() {
         assertThat(of(2, OWN, LEADERS)).isEqualTo(Verdict.LEADERS);
         assertThat(of(3, OWN, LEADERS, 9L)).isEqualTo(Verdict.LEADERS);
         assertThat(ResultVote.of(0, LEADERS, List.of(0L, 0L, LEADERS), 3)).isEqualTo(Verdict.LEADERS);
     }
 
     @Test
-    void aLeaderIsOutvotedByThoseWhoGotTheSame() {
+    void leaderIsOutvotedOnlyByMajorityWithEqualResults() {
         assertThat(ResultVote.isOutvoted(LEADERS, List.of(OWN, LEADERS, OWN), 3))
                 .isTrue();
         assertThat(ResultVote.isOutvoted(LEADERS, List.of(OWN, LEADERS, 9L), 3)).isFalse();

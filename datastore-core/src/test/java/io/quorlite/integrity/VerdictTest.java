@@ -8,14 +8,17 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Member 1 leads. */
+/** Tests the comparison of members' hashes. Member 1 is the leader. */
 class VerdictTest {
     private static final Set<Long> TWO = Set.of(1L, 2L);
     private static final Set<Long> THREE = Set.of(1L, 2L, 3L);
 
     private final TreeMap<Long, Hashes> told = new TreeMap<>();
 
-    /** Has {@code member} apply all up to {@code index}, and from {@code wrongFrom} on something else than it should. */
+    /**
+     * Reports the hashes of {@code member} after it has applied all entries up to {@code index}, diverging from
+     * {@code wrongFrom} onward.
+     */
     private void applied(long member, long index, long wrongFrom) {
         HashTrail trail = new HashTrail();
         for (long i = 1; i <= index; i++) {
@@ -33,7 +36,7 @@ class VerdictTest {
     }
 
     @Test
-    void whoeverStandsAloneIsNamedHoweverFarItLags() {
+    void identifiesDifferingMemberEvenIfItLags() {
         applied(1, 5_000, Long.MAX_VALUE);
         applied(2, 4_990, Long.MAX_VALUE);
         applied(3, 3_000, 900);
@@ -47,7 +50,7 @@ class VerdictTest {
     }
 
     @Test
-    void aLeaderThatStandsAloneIsNamedItself() {
+    void identifiesLeaderIfOnlyItDiffers() {
         applied(1, 100, 90);
         applied(2, 100, Long.MAX_VALUE);
         assertThat(of(THREE).different()).as("nobody knows yet").containsExactly(Map.entry(2L, 90L));
@@ -57,9 +60,12 @@ class VerdictTest {
         assertThat(of(THREE).isMajorityWith(2, 90)).isTrue();
     }
 
-    /** The third one was away, and was sent the leader's database when it came back: it says the same, and knows nothing. */
+    /**
+     * The third member was offline and then installed the leader's snapshot, so its agreement with the leader proves
+     * nothing.
+     */
     @Test
-    void aCopyOfTheLeadersDataDoesNotMakeItRight() {
+    void memberWithLeadersSnapshotDoesNotConfirmLeader() {
         applied(1, 100, 90);
         applied(2, 100, Long.MAX_VALUE);
         HashTrail copied = new HashTrail();
@@ -70,7 +76,7 @@ class VerdictTest {
     }
 
     @Test
-    void aLearnerIsComparedAndCountsForNobody() {
+    void learnerIsComparedButDoesNotCountTowardMajority() {
         applied(1, 100, Long.MAX_VALUE);
         applied(4, 100, Long.MAX_VALUE);
         assertThat(verdict(TWO)).isEqualTo(Verdict.UNKNOWN);
@@ -83,16 +89,16 @@ class VerdictTest {
     }
 
     @Test
-    void whoHasNobodyToCompareWithIsUnknown() {
+    void verdictIsUnknownUntilMajorityHasReported() {
         applied(1, 100, Long.MAX_VALUE);
 
         assertThat(verdict(THREE)).isEqualTo(Verdict.UNKNOWN);
         assertThat(verdict(Set.of(1L))).isEqualTo(Verdict.SOUND);
     }
 
-    /** Places far back are forgotten: what is equal before a difference does not say that it is gone. */
+    /** Old indexes drop out of the trail, and agreement before the divergence does not show that it is resolved. */
     @Test
-    void allAreTheSameAgainWhenAllVotersHaveComePastTheDifference() {
+    void divergenceIsSettledWhenAllVotersAgreeBeyondIt() {
         applied(1, 5_000, Long.MAX_VALUE);
         applied(2, 5_000, Long.MAX_VALUE);
         assertThat(of(THREE).isSettledBeyond(4_000)).as("one has told nothing").isFalse();
@@ -108,7 +114,7 @@ class VerdictTest {
     }
 
     @Test
-    void membersFindACommonPlaceHoweverFarOneLags() {
+    void membersFindCommonIndexDespiteLargeLag() {
         for (long lag : new long[] {0, 31, 32, 1_000, 33_000, 900_000}) {
             applied(1, 1_000_000, Long.MAX_VALUE);
             applied(2, 1_000_000 - lag, Long.MAX_VALUE);
@@ -117,9 +123,9 @@ class VerdictTest {
         }
     }
 
-    /** Each tells every five seconds, and thousands of entries come meanwhile. */
+    /** Members report every five seconds, and thousands of entries may be applied in between. */
     @Test
-    void membersThatTellAtDifferentMomentsAreComparedAsAWhole() {
+    void comparesContentOfMembersThatReportAtDifferentIndexes() {
         long[] places = {1_000_000, 971_234, 985_432};
         for (int member = 1; member <= 3; member++) {
             HashTrail trail = new HashTrail();
@@ -135,9 +141,9 @@ class VerdictTest {
                 .isEmpty();
     }
 
-    /** By the third look it has been wrong for a while. */
+    /** By the third comparison the learner has been diverged for some time. */
     @Test
-    void aLearnerThatWentWrongOnceHadTheSame() {
+    void divergedLearnerMatchesAtEarlierIndex() {
         for (long member : new long[] {1, 2, 4}) {
             HashTrail trail = new HashTrail();
             for (long i = 1; i <= 5_000; i++) {
@@ -150,7 +156,7 @@ class VerdictTest {
     }
 
     @Test
-    void afterACopyOnlyWhatWasCopiedCounts() {
+    void restartDiscardsEarlierHashesAndComparisons() {
         HashTrail trail = new HashTrail();
         trail.add(32, 1, 11);
         trail.add(1024, 2, 12);
@@ -162,9 +168,9 @@ class VerdictTest {
         assertThat(trail.hashes().comparedWith()).isEmpty();
     }
 
-    /** The places where all had the same are forgotten sooner than a learner that went wrong is told so. */
+    /** The indexes at which all members matched can leave the trail before a diverged learner has been notified. */
     @Test
-    void whoWasComparedStaysSoWhereOthersAreComparedAgain() {
+    void comparisonOfSubsetDoesNotReplaceRecordedSet() {
         HashTrail trail = new HashTrail();
         trail.compared(trail.life(), THREE);
 
@@ -176,7 +182,7 @@ class VerdictTest {
     }
 
     @Test
-    void whatIsSaidOfAFormerDatabaseChangesNothing() {
+    void ignoresResultsForEarlierGeneration() {
         HashTrail trail = new HashTrail();
         long before = trail.life();
         trail.restart(700, 5);
@@ -192,7 +198,7 @@ class VerdictTest {
     }
 
     @Test
-    void hashesArriveAsTheyWere() {
+    void hashesRoundTripThroughEncoding() {
         HashTrail trail = new HashTrail();
         trail.add(1, 7, 17);
         trail.add(2, 8, HashTrail.NO_CONTENT);

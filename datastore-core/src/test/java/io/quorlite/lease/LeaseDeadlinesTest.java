@@ -13,7 +13,7 @@ class LeaseDeadlinesTest {
     private final LeaseDeadlines deadlines = new LeaseDeadlines();
 
     @Test
-    void knowsNothingBeforePromotionAndAfterDemotion() {
+    void tracksNoDeadlinesBeforePromotionOrAfterDemotion() {
         deadlines.granted(new Lease(1, 10, 0), NOW);
         assertThat(deadlines.renew(1, NOW)).isEqualTo(LeaseDeadlines.NOT_LEADING);
 
@@ -28,17 +28,18 @@ class LeaseDeadlinesTest {
     }
 
     @Test
-    void restartsLeasesOnPromotionWithTheirRecordedTimeAndTheExtension() {
+    void promotionRestartsLeasesWithCheckpointedTimePlusExtension() {
         deadlines.promote(List.of(new Lease(1, 10, 0), new Lease(2, 600, 5)), NOW, 1_500);
 
         assertThat(deadlines.expired(NOW + 6_499, 10)).isEmpty();
         assertThat(deadlines.expired(NOW + 6_500, 10)).containsExactly(2L);
-        assertThat(deadlines.expired(NOW + 11_499, 10)).containsExactly(2L); // once more, unrevoked
+        // reported again because it was not revoked
+        assertThat(deadlines.expired(NOW + 11_499, 10)).containsExactly(2L);
         assertThat(deadlines.expired(NOW + 11_500, 10)).containsExactly(1L);
     }
 
     @Test
-    void showsExpiredLeasesInOrderBoundedAndAgainAfterAWhile() {
+    void reportsExpiredLeasesInOrderUpToLimitAndAgainAfterDelay() {
         deadlines.promote(List.of(), NOW, 0);
         deadlines.granted(new Lease(3, 2, 0), NOW);
         deadlines.granted(new Lease(2, 2, 0), NOW);
@@ -52,7 +53,7 @@ class LeaseDeadlinesTest {
     }
 
     @Test
-    void renewsToTheWholeTime() {
+    void renewsToFullTtl() {
         deadlines.promote(List.of(new Lease(1, 10, 0)), NOW, 0);
 
         assertThat(deadlines.renew(1, NOW + 9_000)).isEqualTo(10);
@@ -62,7 +63,7 @@ class LeaseDeadlinesTest {
     }
 
     @Test
-    void doesNotRenewWhatIsUnknownOrExpired() {
+    void doesNotRenewUnknownOrExpiredLease() {
         deadlines.promote(List.of(new Lease(1, 10, 0)), NOW, 0);
 
         assertThat(deadlines.renew(2, NOW)).isEqualTo(LeaseDeadlines.UNKNOWN);
@@ -72,7 +73,7 @@ class LeaseDeadlinesTest {
     }
 
     @Test
-    void doesNotRenewWhatWasFoundExpiredAfterTheRenewalReadTheClock() {
+    void doesNotRenewExpiredLeaseWithStaleClockReading() {
         deadlines.promote(List.of(new Lease(1, 10, 0)), NOW, 0);
         assertThat(deadlines.expired(NOW + 10_000, 9)).containsExactly(1L);
 
@@ -81,7 +82,7 @@ class LeaseDeadlinesTest {
     }
 
     @Test
-    void movesNoDeadlineBackForARenewalThatReadTheClockBeforeAnother() {
+    void staleClockReadingDoesNotShortenDeadline() {
         deadlines.promote(List.of(new Lease(1, 10, 0)), NOW, 0);
         deadlines.renew(1, NOW + 9_000);
 
@@ -92,7 +93,7 @@ class LeaseDeadlinesTest {
     }
 
     @Test
-    void tellsWholeSecondsLeft() {
+    void reportsRemainingTimeInWholeSeconds() {
         deadlines.promote(List.of(new Lease(1, 10, 0)), NOW, 0);
 
         assertThat(deadlines.remainingSeconds(1, NOW + 1)).isEqualTo(9);
@@ -101,7 +102,7 @@ class LeaseDeadlinesTest {
     }
 
     @Test
-    void recordsLongLeasesEveryFiveMinutesRoundedUp() {
+    void checkpointsLongLeasesEveryFiveMinutesRoundingUp() {
         deadlines.promote(List.of(new Lease(1, 3_600, 0), new Lease(2, 300, 0)), NOW, 0);
 
         assertThat(deadlines.dueCheckpoints(NOW + 5 * MINUTE - 1, 9)).isEmpty();
@@ -111,7 +112,7 @@ class LeaseDeadlinesTest {
     }
 
     @Test
-    void boundsTheCheckpointsOfOneCall() {
+    void limitsCheckpointsPerCall() {
         deadlines.promote(List.of(new Lease(1, 3_600, 0), new Lease(2, 3_600, 0)), NOW, 0);
 
         assertThat(deadlines.dueCheckpoints(NOW + 6 * MINUTE, 1))
@@ -123,7 +124,7 @@ class LeaseDeadlinesTest {
     }
 
     @Test
-    void renewsOnlyAfterARecordedTimeIsTakenBack() {
+    void renewsOnlyAfterCheckpointIsReset() {
         deadlines.promote(List.of(new Lease(1, 3_600, 0)), NOW, 0);
         List<Lease> due = deadlines.dueCheckpoints(NOW + 5 * MINUTE, 9);
         assertThat(deadlines.renew(1, NOW + 5 * MINUTE))
@@ -143,7 +144,7 @@ class LeaseDeadlinesTest {
     }
 
     @Test
-    void asksForTheResetAlsoWhereAnEarlierLeaderRecordedATime() {
+    void requiresResetOfEarlierLeadersCheckpoint() {
         deadlines.promote(List.of(new Lease(1, 3_600, 60)), NOW, 0);
 
         assertThat(deadlines.renew(1, NOW)).isEqualTo(LeaseDeadlines.CHECKPOINTED);
@@ -152,7 +153,7 @@ class LeaseDeadlinesTest {
     }
 
     @Test
-    void spreadsAPileUpAfterPromotionWithoutCuttingAnyLeaseShort() {
+    void spreadsExpiriesAfterPromotionWithoutShorteningLeases() {
         List<Lease> leases = new ArrayList<>();
         for (long id = 1; id <= 2_000; id++) {
             leases.add(new Lease(id, 10, 0));

@@ -27,7 +27,7 @@ class LeaseTableTest {
     }
 
     @Test
-    void keepsKeysOfEachLeaseInOrderAndAKeyOnOneLeaseOnly() {
+    void sortsAttachedKeysAndAttachesKeyToOneLeaseOnly() {
         table.attach(9, B);
         table.attach(9, A);
         assertThat(table.keysOf(9)).containsExactly(A, B);
@@ -40,7 +40,7 @@ class LeaseTableTest {
     }
 
     @Test
-    void detachesAKeyOnceAndForAll() {
+    void detachIsIdempotent() {
         table.attach(9, A);
 
         table.detach(A);
@@ -51,7 +51,7 @@ class LeaseTableTest {
     }
 
     @Test
-    void forgetsTheKeysOfALeaseRemoved() {
+    void removingLeaseDetachesItsKeys() {
         table.attach(9, A);
 
         table.remove(9);
@@ -62,7 +62,7 @@ class LeaseTableTest {
     }
 
     @Test
-    void recordsRemainingTimeAndKeepsTheKeys() {
+    void checkpointSetsRemainingTimeAndKeepsKeys() {
         table.attach(9, A);
 
         assertThat(table.checkpoint(9, 12)).isEqualTo(new Lease(9, 60, 12));
@@ -73,7 +73,7 @@ class LeaseTableTest {
     }
 
     @Test
-    void holdsItsCallersToTheRules() {
+    void rejectsDuplicateGrantAndAttachToUnknownLease() {
         assertThatThrownBy(() -> table.grant(new Lease(9, 1, 0))).isInstanceOf(IllegalStateException.class);
         assertThatThrownBy(() -> table.attach(8, A)).isInstanceOf(IllegalStateException.class);
     }

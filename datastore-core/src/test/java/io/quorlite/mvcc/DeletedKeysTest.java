@@ -10,12 +10,16 @@ import org.junit.jupiter.api.Test;
 class DeletedKeysTest {
     private static final int KEYS = 12;
 
-    /** @param deletes whether it deletes {@code keys}, or puts the one in it */
+    /**
+     * One write of a transaction.
+     *
+     * @param deletes true if it deletes {@code keys}; false if it puts that single key
+     */
     private record Write(KeyRange keys, boolean deletes) {}
 
-    /** Against a walk back through all writes to the last that concerns the key. */
+    /** Compares with a naive backward search for the last write that affects the key. */
     @Test
-    void knowsWhatTheLastWriteOfAKeyWas() {
+    void containsKeyOnlyIfItsLastWriteWasDeletion() {
         for (long seed = 0; seed < 2_000; seed++) {
             Random random = new Random(seed);
             DeletedKeys deleted = new DeletedKeys();

@@ -11,24 +11,24 @@ class ExcerptTest {
     private static final Bytes MEGABYTE = Bytes.utf8("a".repeat(1 << 20));
 
     @Test
-    void textStaysText() {
+    void showsPrintableTextUnchanged() {
         assertThat(Bytes.utf8("/registry/pods Grüße 你好 🚀")).hasToString("/registry/pods Grüße 你好 🚀");
     }
 
     @Test
-    void whatIsNoTextIsEscaped() {
+    void escapesUnprintableBytes() {
         byte[] bytes = {'a', 0, '\n', 0x1b, '\\', (byte) 0xff, (byte) 0xc3, 'b', (byte) 0xe4, (byte) 0xbd};
         assertThat(Bytes.wrap(bytes)).hasToString("a\\x00\\x0a\\x1b\\x5c\\xff\\xc3b\\xe4\\xbd");
         assertThat(Bytes.utf8("\u202e\u0085\ufffd")).hasToString("\\xe2\\x80\\xae\\xc2\\x85\\xef\\xbf\\xbd");
     }
 
     @Test
-    void longValuesAreCut() {
+    void truncatesLongValues() {
         assertThat(MEGABYTE).hasToString("a".repeat(Excerpt.BYTES_MAX) + "... (1048576 bytes)");
     }
 
     @Test
-    void whatTheStoreAnswersCanBeRead() {
+    void formatsResultsAndEventsReadably() {
         KeyValue deleted = KeyValue.tombstone(HELLO.key(), 4);
         assertThat(HELLO).hasToString("greeting=hello (revision 3, created at 2, version 2)");
         assertThat(deleted).hasToString("greeting (deleted at revision 4)");
@@ -41,7 +41,7 @@ class ExcerptTest {
     }
 
     @Test
-    void whateverIsInThemTheyAreShort() {
+    void keepsLargeRequestsAndResultsShort() {
         KeyValue large = new KeyValue(HELLO.key(), MEGABYTE, 2, 3, 2, 9);
         List<KeyValue> many = Collections.nCopies(100_000, large);
         Txn txn = new Txn(

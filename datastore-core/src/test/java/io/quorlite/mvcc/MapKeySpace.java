@@ -10,8 +10,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The key space on sorted maps: what the one on SQLite is compared with. It holds callers to the contract of
- * {@link KeySpace}: what the contract forbids throws here. Not thread-safe.
+ * A key space on sorted maps, used as the reference model for the SQLite implementation. It throws if a caller violates
+ * the {@link KeySpace} contract. Not thread-safe.
  */
 public final class MapKeySpace implements KeySpace {
     /** Versions of each key by packed revision. */
@@ -94,8 +94,8 @@ public final class MapKeySpace implements KeySpace {
     }
 
     /**
-     * All rows kept, tombstones included, of main revisions {@code from} to {@code to},
-     * both included, in revision order.
+     * Returns the retained rows of main revisions {@code from} to {@code to} inclusive, with tombstones, in revision
+     * order.
      */
     public List<KeyEvent> history(long from, long to) {
         TreeMap<Long, KeyEvent> rows = new TreeMap<>();
@@ -107,7 +107,8 @@ public final class MapKeySpace implements KeySpace {
     }
 
     /**
-     * Keeps the newest version at or below {@code revision}; a tombstone only at {@code revision} itself, for watchers.
+     * Keeps only the newest version at or below {@code revision}. A tombstone is kept only if it is at exactly that
+     * revision, for watchers.
      */
     private static void compact(NavigableMap<Long, KeyValue> history, long revision) {
         Map.Entry<Long, KeyValue> newest = history.floorEntry(Revision.lastOf(revision));
