@@ -38,7 +38,7 @@ import org.jspecify.annotations.NullMarked;
 class ArchitectureTest {
     private static final String GENERATED = "io.quorlite.etcd.proto..";
 
-    /** What the store's face hands out of packages that are otherwise closed to this module. */
+    /** The types that the datastore API exposes from packages that this module must otherwise not use. */
     private static final DescribedPredicate<JavaClass> HANDED_OUT = DescribedPredicate.describe(
             "handed out by the store",
             type -> type.isEquivalentTo(Alarm.class)
@@ -74,7 +74,7 @@ class ArchitectureTest {
                             "io.quorlite.watch..")))
                     .and(DescribedPredicate.not(HANDED_OUT)));
 
-    /** Other services than etcd's come to the same port. */
+    /** The port also serves non-etcd services, so the server must not depend on any particular service. */
     @ArchTest
     static final ArchRule THE_SERVER_KNOWS_NO_SERVICES = noClasses()
             .that()
@@ -132,7 +132,7 @@ class ArchitectureTest {
             .should()
             .dependOnClassesThat(resideInAnyPackage("java.sql..", "org.sqlite..", "io.quorlite.sofajraft.."));
 
-    /** Services are what translates calls; a watch stream is part of its service. */
+    /** Only the mapper and the services translate protobuf messages. WatchCall counts as part of the watch service. */
     @ArchTest
     static final ArchRule GENERATED_TYPES_STAY_IN_THE_MAPPER_AND_THE_SERVICES = noClasses()
             .that()

@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A program that serves its store as others wrote it against release 0.1, with what that had and nothing later. It is
- * not to be changed so that it compiles or passes: theirs are not either.
+ * An application that serves its store, written against the API of release 0.1. Never change it to make it compile or
+ * pass: it stands for existing applications, which must keep working unchanged.
  */
 @RealTime
 @SafetyVerdict
@@ -32,7 +32,7 @@ class ServingProgramTest {
     private static final SocketAddress ANY = new InetSocketAddress("127.0.0.1", 0);
 
     @Test
-    void serves(@TempDir Path directory) throws Exception {
+    void serverWrittenForFirstReleaseStillWorks(@TempDir Path directory) throws Exception {
         EtcdServerConfig config = new EtcdServerConfig(
                 List.of(ANY), EtcdServerConfig.DEFAULT_VERSION, Duration.ofMillis(500), 1_572_864, 10_000, null);
         EtcdServerConfig built = EtcdServerConfig.builder()

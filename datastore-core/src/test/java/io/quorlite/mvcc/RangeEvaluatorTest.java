@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class RangeEvaluatorTest {
-    /** Revisions 2 to 6; a is changed at 6. */
+    /** A store with puts at revisions 2 to 6. Key a is updated at revision 6. */
     private final TestStore store = new TestStore()
             .put("a", "3")
             .put("b", "1")
@@ -28,7 +28,7 @@ class RangeEvaluatorTest {
     }
 
     @Test
-    void showsTheStoresRevisionAlsoWhenReadingAnOldOne() {
+    void reportsCurrentRevisionWhenReadingOldRevision() {
         RangeResult old = store.range(at(3));
 
         assertThat(old.revision()).isEqualTo(6);
@@ -37,12 +37,12 @@ class RangeEvaluatorTest {
     }
 
     @Test
-    void refusesFutureRevision() {
+    void rejectsFutureRevision() {
         assertKind(at(7), MvccException.Kind.FUTURE_REVISION);
     }
 
     @Test
-    void refusesRangeBelowCompactedRevisionAndServesTheCompactedOne() {
+    void rejectsRevisionBelowCompactedButServesCompactedRevision() {
         store.compact(4);
 
         assertKind(at(3), MvccException.Kind.COMPACTED);
@@ -51,7 +51,7 @@ class RangeEvaluatorTest {
     }
 
     @Test
-    void refusesAPinnedRevisionThatWasCompactedMeanwhile() {
+    void rejectsPinnedRevisionAfterConcurrentCompaction() {
         store.compact(5);
 
         assertThatThrownBy(() -> RangeEvaluator.range(store.keys, at(0), 4))
@@ -60,7 +60,7 @@ class RangeEvaluatorTest {
     }
 
     @Test
-    void countsTheWholeRangeWhateverLimitAndBoundsSay() {
+    void countIgnoresLimitAndRevisionBounds() {
         RangeResult limited = store.range(range(SortTarget.KEY, SortOrder.NONE, 2));
 
         assertThat(keysIn(limited)).containsExactly("a", "b");
@@ -74,7 +74,7 @@ class RangeEvaluatorTest {
     }
 
     @Test
-    void hasNoMoreWhenTheLimitIsReachedExactly() {
+    void moreIsFalseIfResultExactlyFillsLimit() {
         RangeResult result = store.range(range(SortTarget.KEY, SortOrder.ASCEND, 4));
 
         assertThat(result.kvs()).hasSize(4);
@@ -82,7 +82,7 @@ class RangeEvaluatorTest {
     }
 
     @Test
-    void appliesEachBound() {
+    void appliesEachRevisionBound() {
         assertThat(keysIn(store.range(bounds(5, 0, 0, 0)))).containsExactly("a", "d");
         assertThat(keysIn(store.range(bounds(0, 4, 0, 0)))).containsExactly("b", "c");
         assertThat(keysIn(store.range(bounds(0, 0, 4, 0)))).containsExactly("c", "d");
@@ -91,7 +91,7 @@ class RangeEvaluatorTest {
     }
 
     @Test
-    void sortsBeforeItCutsWhenAskedForAnOrder() {
+    void sortsBeforeLimitIfOrderIsGiven() {
         RangeResult byMod = store.range(range(SortTarget.MOD_REVISION, SortOrder.DESCEND, 2));
 
         assertThat(keysIn(byMod)).containsExactly("a", "d");
@@ -107,13 +107,13 @@ class RangeEvaluatorTest {
     }
 
     @Test
-    void sortsAscendingForAnotherTargetWithoutOrder() {
+    void defaultsToAscendingForNonKeySortTarget() {
         assertThat(keysIn(store.range(range(SortTarget.MOD_REVISION, SortOrder.NONE, 0))))
                 .containsExactly("b", "c", "d", "a");
     }
 
     @Test
-    void cutsBeforeItSortsWithoutOrderAsEtcdDoes() {
+    void appliesLimitBeforeSortingIfOrderIsNoneLikeEtcd() {
         RangeResult result = store.range(range(SortTarget.MOD_REVISION, SortOrder.NONE, 1));
 
         assertThat(keysIn(result)).containsExactly("b"); // the smaller of a and b, not of all four
@@ -131,7 +131,7 @@ class RangeEvaluatorTest {
     }
 
     @Test
-    void leavesValuesOutForKeysOnlyAlsoWhenSortingByThem() {
+    void keysOnlyOmitsValuesEvenWhenSortingByValue() {
         Op.Range byValue =
                 new Op.Range(KeyRange.all(), 0, 0, SortTarget.VALUE, SortOrder.ASCEND, true, false, 0, 0, 0, 0);
 
@@ -158,7 +158,7 @@ class RangeEvaluatorTest {
     }
 
     @Test
-    void understandsEtcdsFormsOfRanges() {
+    void parsesEtcdRangeEncodings() {
         Bytes zero = Bytes.wrap(new byte[] {0});
 
         assertThat(KeyRange.of(bytes("a"), Bytes.EMPTY)).isEqualTo(KeyRange.single(bytes("a")));
@@ -198,7 +198,7 @@ class RangeEvaluatorTest {
                 maxCreate);
     }
 
-    /** Notes the rows that are visited. */
+    /** A key space that records the keys that scans visit. */
     private record CountingKeySpace(KeySpace keys, List<Bytes> visited) implements KeySpace {
         @Override
         public long currentRevision() {

@@ -5,7 +5,7 @@ import io.quorlite.lease.LeaseTable;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** An evaluator over maps, with keys and values as text. */
+/** A transaction evaluator on in-memory maps, with helpers that take keys and values as strings. */
 final class TestStore {
     final MapKeySpace keys = new MapKeySpace();
     final LeaseTable leases = new LeaseTable();

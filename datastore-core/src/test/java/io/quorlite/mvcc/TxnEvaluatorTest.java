@@ -41,7 +41,7 @@ class TxnEvaluatorTest {
     }
 
     @Test
-    void leavesTheRevisionWhereNothingChanges() {
+    void keepsRevisionIfNothingChanges() {
         store.put("a", "1");
 
         TxnResult result = store.run(deleteOp("nope"), get("a"));
@@ -52,7 +52,7 @@ class TxnEvaluatorTest {
     }
 
     @Test
-    void showsTheNewRevisionInADeletionOfNothingAfterAChange() {
+    void emptyDeletionAfterPutReportsNewRevision() {
         TxnResult result = store.run(deleteOp("x"), putOp("a", "1"), deleteOp("x"));
 
         assertThat(result.results())
@@ -63,7 +63,7 @@ class TxnEvaluatorTest {
     }
 
     @Test
-    void countsVersionsFromTheLastCreation() {
+    void versionRestartsWhenKeyIsRecreated() {
         store.put("a", "1").put("a", "1");
         assertThat(store.only("a")).isEqualTo(new KeyValue(bytes("a"), bytes("1"), 2, 3, 2, 0));
 
@@ -73,7 +73,7 @@ class TxnEvaluatorTest {
     }
 
     @Test
-    void deletesInKeyOrderWithBareTombstones() {
+    void deletesInKeyOrderWithValuelessTombstones() {
         store.put("c", "1").put("a", "1").put("b", "1");
 
         AppliedTxn applied = store.apply(txn(deleteOp("a", "c")));
@@ -86,7 +86,7 @@ class TxnEvaluatorTest {
     }
 
     @Test
-    void readsItsOwnWritesAndThePast() {
+    void readsItsOwnWritesAndOldRevisions() {
         store.put("a", "old");
 
         TxnResult result = store.run(
@@ -106,7 +106,7 @@ class TxnEvaluatorTest {
     }
 
     @Test
-    void givesVersionsBeforeFromItsOwnView() {
+    void previousVersionsIncludeTransactionsOwnWrites() {
         store.put("a", "1").put("b", "1");
 
         TxnResult result = store.run(
@@ -123,14 +123,14 @@ class TxnEvaluatorTest {
     }
 
     @Test
-    void hasNoVersionBeforeOfAnAbsentKey() {
+    void putOfAbsentKeyHasNoPreviousVersion() {
         TxnResult result = store.run(new Op.Put(bytes("a"), bytes("2"), 0, true, false, false));
 
         assertThat(result.results()).containsExactly(new OpResult.Put(2, null));
     }
 
     @Test
-    void comparesTheStateBeforeAlsoInside() {
+    void nestedComparesSeeStateBeforeOuterTransaction() {
         Txn inner = new Txn(
                 List.of(Compare.number(bytes("a"), Target.VERSION, Relation.EQUAL, 0)),
                 List.of(putOp("inner", "then")),
@@ -146,7 +146,7 @@ class TxnEvaluatorTest {
     }
 
     @Test
-    void followsEachInnerTransactionsOwnBranch() {
+    void eachNestedTransactionChoosesItsOwnBranch() {
         store.put("a", "1");
         Compare yes = Compare.value(bytes("a"), Relation.EQUAL, bytes("1"));
         Compare no = Compare.value(bytes("a"), Relation.EQUAL, bytes("2"));
@@ -161,7 +161,7 @@ class TxnEvaluatorTest {
     }
 
     @Test
-    void takesTheFailureBranchWhereOneCompareFails() {
+    void takesFailureBranchIfAnyCompareFails() {
         Txn guarded = new Txn(
                 List.of(Compare.modRevision(bytes("a"), 0), Compare.modRevision(bytes("b"), 7)),
                 List.of(putOp("x", "then")),
@@ -174,7 +174,7 @@ class TxnEvaluatorTest {
     }
 
     @Test
-    void comparesAnAbsentKeyAsZerosButNeverItsValue() {
+    void absentKeyComparesAsZeroAndFailsValueCompares() {
         for (Target target : Target.values()) {
             boolean value = target == Target.VALUE;
             assertThat(holds(compare("nope", target, Relation.EQUAL))).isEqualTo(!value);
@@ -204,7 +204,7 @@ class TxnEvaluatorTest {
     }
 
     @Test
-    void comparesEachNumberOfAKey() {
+    void comparesVersionRevisionsAndLease() {
         store.lease(7).put("a", "x");
         store.apply(txn(Op.Put.of(bytes("a"), bytes("y"), 7)));
 
@@ -223,14 +223,14 @@ class TxnEvaluatorTest {
     }
 
     @Test
-    void refusesAnUnknownLeaseWithNothingApplied() {
+    void rejectsUnknownLeaseWithoutChanges() {
         assertRefused(
                 txn(putOp("a", "1"), Op.Put.of(bytes("b"), bytes("1"), UNKNOWN_LEASE)),
                 MvccException.Kind.LEASE_NOT_FOUND);
     }
 
     @Test
-    void looksOnlyAtBranchesTaken() {
+    void checksOnlyBranchesTaken() {
         Txn txn = new Txn(
                 List.of(),
                 List.of(putOp("a", "1")),
@@ -240,13 +240,13 @@ class TxnEvaluatorTest {
     }
 
     @Test
-    void refusesToKeepValueOrLeaseOfAnAbsentKey() {
+    void rejectsIgnoreValueAndIgnoreLeaseForAbsentKey() {
         assertRefused(txn(keepValue("a"), putOp("b", "1")), MvccException.Kind.KEY_NOT_FOUND);
         assertRefused(txn(putOp("b", "1"), keepLease("a")), MvccException.Kind.KEY_NOT_FOUND);
     }
 
     @Test
-    void refusesToKeepTheValueOfAKeyItHasJustDeleted() {
+    void rejectsIgnoreValueForKeyDeletedInSameTransaction() {
         store.put("a", "1");
         Op.DeleteRange fromA = new Op.DeleteRange(KeyRange.fromKey(bytes("a")), false);
 
@@ -255,9 +255,9 @@ class TxnEvaluatorTest {
         assertRefused(txn(fromA, new Op.Nested(txn(keepValue("a")))), MvccException.Kind.KEY_NOT_FOUND);
     }
 
-    /** Looking back through all writes before it, each put would cost more than the one before; it took minutes. */
+    /** Checking each put against all earlier writes would be quadratic and take minutes. */
     @Test
-    void keepsManyValuesAfterADeletion() {
+    void checksManyIgnoreValuePutsAfterDeletionQuickly() {
         int puts = 300_000;
         List<Op> first = new ArrayList<>();
         List<Op> again = new ArrayList<>(List.of(deleteOp("none")));
@@ -274,7 +274,7 @@ class TxnEvaluatorTest {
     }
 
     @Test
-    void keepsTheValueOfAKeyThatItsDeletionDoesNotReach() {
+    void allowsIgnoreValueForKeyOutsideDeletedRange() {
         store.put("a", "1");
 
         store.run(new Op.DeleteRange(KeyRange.fromKey(bytes("b")), false), keepValue("a"));
@@ -283,7 +283,7 @@ class TxnEvaluatorTest {
     }
 
     @Test
-    void canDeleteWhatItHasPutAndPutWhatItHasDeleted() {
+    void deletesAndPutsSameKeyInOneTransaction() {
         store.put("a", "1");
         Op.DeleteRange everything = new Op.DeleteRange(KeyRange.all(), false);
 
@@ -293,7 +293,7 @@ class TxnEvaluatorTest {
     }
 
     @Test
-    void asksForKeyThenLeaseInATransactionAndTheOtherWayRoundForASinglePut() {
+    void checksKeyFirstInTransactionAndLeaseFirstForSinglePut() {
         Op.Put both = new Op.Put(bytes("a"), Bytes.EMPTY, UNKNOWN_LEASE, false, true, false);
 
         assertRefused(txn(both, get("a")), MvccException.Kind.KEY_NOT_FOUND);
@@ -301,14 +301,14 @@ class TxnEvaluatorTest {
     }
 
     @Test
-    void asksForPutsBeforeRanges() {
+    void checksPutsBeforeRanges() {
         assertRefused(
                 txn(Op.Range.of(KeyRange.all(), 99, 0), Op.Put.of(bytes("b"), bytes("1"), UNKNOWN_LEASE)),
                 MvccException.Kind.LEASE_NOT_FOUND);
     }
 
     @Test
-    void refusesABadRangeRevisionWithNothingApplied() {
+    void rejectsInvalidRangeRevisionWithoutChanges() {
         store.put("a", "1").put("a", "2").put("a", "3").compact(3);
 
         assertRefused(txn(putOp("b", "1"), Op.Range.of(KeyRange.all(), 2, 0)), MvccException.Kind.COMPACTED);
@@ -342,7 +342,7 @@ class TxnEvaluatorTest {
     }
 
     @Test
-    void goesOnInTheNextMainRevisionWhereOneIsFull() {
+    void continuesInNextMainRevisionWhenSubRevisionsRunOut() {
         TestStore small = new TestStore(2);
 
         AppliedTxn applied = small.apply(txn(putOp("a", "1"), putOp("b", "1"), putOp("c", "1"), get("c")));
@@ -369,7 +369,7 @@ class TxnEvaluatorTest {
     }
 
     @Test
-    void doesNotReadWhatCouldWriteNorWhatIsCompacted() {
+    void readRejectsWritesAndCompactedRevisions() {
         store.put("a", "1").put("a", "2").compact(3);
 
         assertThatThrownBy(() -> TxnEvaluator.read(store.keys, txn(putOp("a", "1")), 3))
@@ -394,7 +394,7 @@ class TxnEvaluatorTest {
         return new Compare(KeyRange.single(bytes(key)), target, relation, 0, Bytes.EMPTY);
     }
 
-    /** Asked of the writer and of a reader, which must agree. */
+    /** Evaluates {@code compare} as the writer and as a reader, checks that both agree, and returns the result. */
     private boolean holds(Compare compare) {
         Txn txn = new Txn(List.of(compare), List.of(), List.of());
         boolean forWriter = store.apply(txn).result().succeeded();

@@ -25,7 +25,7 @@ class TxnValidatorTest {
     private static final Op.Put LEASE_PROVIDED = new Op.Put(bytes("k"), Bytes.EMPTY, 5, false, false, true);
 
     @Test
-    void refusesEmptyKeysEverywhere() {
+    void rejectsEmptyKeyInAnyOperationOrCompare() {
         KeyRange empty = KeyRange.of(Bytes.EMPTY, bytes("z"));
 
         refuses(txn(EMPTY_KEY), Kind.EMPTY_KEY);
@@ -37,14 +37,14 @@ class TxnValidatorTest {
     }
 
     @Test
-    void refusesWhatIsGivenAndToBeKept() {
+    void rejectsValueWithIgnoreValueAndLeaseWithIgnoreLease() {
         refuses(txn(VALUE_PROVIDED), Kind.VALUE_PROVIDED);
         refuses(txn(LEASE_PROVIDED), Kind.LEASE_PROVIDED);
         accepts(txn(new Op.Put(bytes("k"), Bytes.EMPTY, 0, false, true, true)));
     }
 
     @Test
-    void namesTheFirstMistakeInOrder() {
+    void reportsFirstErrorInEtcdOrder() {
         refuses(txn(LEASE_PROVIDED, EMPTY_KEY), Kind.LEASE_PROVIDED);
         refuses(
                 new Txn(List.of(Compare.modRevision(Bytes.EMPTY, 0)), List.of(VALUE_PROVIDED), List.of()),
@@ -54,7 +54,7 @@ class TxnValidatorTest {
     }
 
     @Test
-    void countsTheLongestListAndSharesTheBudgetWithInnerTransactions() {
+    void operationLimitCountsLongestListAndNestedTransactions() {
         accepts(txn(puts(3)), 3);
         refuses(txn(puts(4)), 3, Kind.TOO_MANY_OPERATIONS);
         refuses(
@@ -68,7 +68,7 @@ class TxnValidatorTest {
     }
 
     @Test
-    void refusesNestingThatNoStackShouldBear() {
+    void rejectsNestingBeyondMaximumDepth() {
         Txn deep = txn(get("a"));
         for (int i = 0; i < Txn.DEPTH_MAX + 1; i++) {
             deep = txn(new Op.Nested(deep));
@@ -77,7 +77,7 @@ class TxnValidatorTest {
     }
 
     @Test
-    void refusesAKeyPutTwice() {
+    void rejectsKeyPutTwice() {
         refuses(txn(putOp("a", "1"), putOp("a", "1")), Kind.DUPLICATE_KEY);
         refuses(txn(putOp("a", "1"), new Op.Nested(txn(putOp("a", "1")))), Kind.DUPLICATE_KEY);
         refuses(txn(new Op.Nested(txn(putOp("a", "1"))), new Op.Nested(txn(putOp("a", "1")))), Kind.DUPLICATE_KEY);
@@ -85,7 +85,7 @@ class TxnValidatorTest {
     }
 
     @Test
-    void letsTheTwoBranchesOfATransactionPutTheSameKey() {
+    void allowsBothBranchesToPutSameKey() {
         Txn either = new Txn(List.of(), List.of(putOp("a", "1")), List.of(putOp("a", "2")));
 
         accepts(either);
@@ -95,7 +95,7 @@ class TxnValidatorTest {
     }
 
     @Test
-    void refusesAKeyPutAndDeletedWhateverTheirOrder() {
+    void rejectsPutAndDeleteOfSameKeyInEitherOrder() {
         refuses(txn(putOp("b", "1"), deleteOp("a", "c")), Kind.DUPLICATE_KEY);
         refuses(txn(deleteOp("b"), putOp("b", "1")), Kind.DUPLICATE_KEY);
         refuses(txn(new Op.Nested(txn(putOp("b", "1"))), deleteOp("b")), Kind.DUPLICATE_KEY);
@@ -107,14 +107,14 @@ class TxnValidatorTest {
     }
 
     @Test
-    void overlooksWhatEtcdOverlooks() {
+    void acceptsOverlapsThatEtcdDoesNotDetect() {
         accepts(txn(new Op.Nested(txn(putOp("b", "1"))), new Op.Nested(txn(deleteOp("b")))));
         accepts(txn(new Op.DeleteRange(KeyRange.fromKey(bytes("a")), false), putOp("b", "1")));
         accepts(txn(new Op.DeleteRange(KeyRange.all(), false), putOp("b", "1")));
     }
 
     @Property(tries = 1_000)
-    void knowsWhichKeysAnyMixOfRangesHolds(@ForAll @Size(max = 8) List<@IntRange(max = 99) Integer> ends) {
+    void keyIntervalsContainUnionOfAddedRanges(@ForAll @Size(max = 8) List<@IntRange(max = 99) Integer> ends) {
         KeyIntervals intervals = new KeyIntervals();
         boolean[] expected = new boolean[100];
         for (int i = 0; i + 1 < ends.size(); i += 2) {

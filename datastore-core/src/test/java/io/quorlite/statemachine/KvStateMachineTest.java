@@ -40,7 +40,7 @@ class KvStateMachineTest {
     }
 
     @Test
-    void grantsALeaseOnce() {
+    void grantsLeaseAndRejectsDuplicateOrZeroId() {
         assertThat(machine.apply(new Command.LeaseGrant(7, 60)))
                 .isEqualTo(new Outcome.LeaseGranted(new Lease(7, 60, 0)));
         assertThat(store.rows()).containsExactly(new Lease(7, 60, 0));
@@ -72,14 +72,14 @@ class KvStateMachineTest {
     }
 
     @Test
-    void leavesTheRevisionWhereARevokedLeaseHasNoKeys() {
+    void revokingLeaseWithoutKeysKeepsRevision() {
         machine.apply(new Command.LeaseGrant(7, 60));
 
         assertThat(machine.apply(new Command.LeaseRevoke(7))).isEqualTo(new Outcome.LeaseRevoked(7, 1, List.of()));
     }
 
     @Test
-    void recordsRemainingTimesOfLeasesThatAreStillThere() {
+    void checkpointUpdatesExistingLeasesAndSkipsUnknownOnes() {
         machine.apply(new Command.LeaseGrant(7, 60));
 
         Outcome outcome = machine.apply(new Command.LeaseCheckpoint(
@@ -90,7 +90,7 @@ class KvStateMachineTest {
     }
 
     @Test
-    void compactsUpwardsOnlyAndNotBeyondThePresent() {
+    void rejectsCompactionAtCompactedOrFutureRevision() {
         machine.apply(put(A, 0));
         machine.apply(put(A, 0));
 
@@ -108,7 +108,7 @@ class KvStateMachineTest {
     }
 
     @Test
-    void findsTheKeysOfLeasesAgainAfterARestart() {
+    void restoresLeaseAttachmentsAfterRestart() {
         machine.apply(new Command.LeaseGrant(7, 60));
         machine.apply(put(A, 7));
         machine.apply(put(B, 0));
@@ -120,7 +120,7 @@ class KvStateMachineTest {
     }
 
     @Test
-    void changesItsHashWithEveryChangeAndWithNothingElse() {
+    void stateHashChangesOnlyIfStateChanges() {
         long empty = machine.stateHash();
 
         machine.apply(new Command.LeaseRevoke(7));
@@ -143,7 +143,7 @@ class KvStateMachineTest {
     }
 
     @Test
-    void changesRecordsTogetherOrNotAtAll() {
+    void changesSystemRecordsAtomicallyIfConditionsHold() {
         assertThat(machine.apply(new Command.SystemWrite(SystemTxn.put("token/1", A))))
                 .isEqualTo(new Outcome.SystemWritten(true));
         Command use = new Command.SystemWrite(new SystemTxn(
@@ -161,7 +161,7 @@ class KvStateMachineTest {
     }
 
     @Test
-    void showsRecordsOnceTheyArePublished() {
+    void systemRecordsBecomeVisibleOnPublish() {
         machine.apply(new Command.SystemWrite(SystemTxn.put("a/1", A)));
         machine.apply(new Command.SystemWrite(SystemTxn.put("b", B)));
         assertThat(machine.records().list("")).isEmpty();
@@ -177,23 +177,23 @@ class KvStateMachineTest {
     }
 
     @Test
-    void startsVersionsAfreshAfterADeletion() {
+    void recordVersionRestartsAfterDeletion() {
         Command delete = new Command.SystemWrite(new SystemTxn(List.of(), List.of(new SystemTxn.Change("a", null))));
         machine.apply(new Command.SystemWrite(SystemTxn.put("a", A)));
         machine.apply(new Command.SystemWrite(SystemTxn.put("a", B)));
         machine.apply(delete);
         long hash = machine.stateHash();
 
-        machine.apply(delete); // of nothing
+        machine.apply(delete); // the record no longer exists
         assertThat(machine.stateHash()).isEqualTo(hash);
         machine.apply(new Command.SystemWrite(SystemTxn.put("a", V)));
 
         assertThat(recordStore.rows()).containsExactly(new SystemRecord("a", V, 1));
     }
 
-    /** The hash is stored, and members of different builds compare it: what it is made of may not change unnoticed. */
+    /** The hash is stored and compared between members of different versions, so its computation must not change. */
     @Test
-    void keepsItsHashFromBuildToBuild() {
+    void stateHashMatchesGoldenValues() {
         machine.apply(put(A, 0));
         machine.apply(new Command.LeaseGrant(7, 60));
         machine.apply(put(B, 7));

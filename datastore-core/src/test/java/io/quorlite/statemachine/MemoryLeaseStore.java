@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 
-/** Lease rows in a map. Not thread-safe. */
+/** An in-memory lease store for tests. Not thread-safe. */
 public final class MemoryLeaseStore implements LeaseStore {
     private final TreeMap<Long, Lease> rows = new TreeMap<>();
 
@@ -22,12 +22,12 @@ public final class MemoryLeaseStore implements LeaseStore {
         rows.remove(leaseId);
     }
 
-    /** All rows, by id. */
+    /** Returns all leases, sorted by id. */
     public List<Lease> rows() {
         return new ArrayList<>(rows.values());
     }
 
-    /** The table of these leases, with the keys on them as found in {@code keys}. */
+    /** Returns a lease table with these leases and the keys in {@code keys} that are attached to them. */
     public LeaseTable tableWith(KeySpace keys) {
         LeaseTable leases = new LeaseTable();
         rows.values().forEach(leases::grant);

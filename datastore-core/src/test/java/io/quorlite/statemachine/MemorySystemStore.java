@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 
-/** System records in a map. Not thread-safe. */
+/** An in-memory store of system records for tests. Not thread-safe. */
 public final class MemorySystemStore implements SystemStore {
     private final TreeMap<String, SystemRecord> rows = new TreeMap<>();
 
@@ -19,7 +19,7 @@ public final class MemorySystemStore implements SystemStore {
         rows.remove(name);
     }
 
-    /** All rows, by name. */
+    /** Returns all records, sorted by name. */
     public List<SystemRecord> rows() {
         return new ArrayList<>(rows.values());
     }

@@ -31,10 +31,10 @@ import net.jqwik.api.Provide;
 import net.jqwik.api.Tuple;
 import net.jqwik.api.lifecycle.AddLifecycleHook;
 
-/** The state machine and the readers against {@link NaiveStore}, which does the same as plainly as possible. */
+/** Compares the state machine and the read evaluators with the reference model {@link NaiveStore}. */
 @SingleJdk
 class ModelTest {
-    /** One thing done to both: a command, or a read outside the log. */
+    /** One step that runs on both implementations: a command, or a read that bypasses the log. */
     sealed interface Step permits Apply, Read, ReadTxn {}
 
     record Apply(Command command) implements Step {}
@@ -45,8 +45,8 @@ class ModelTest {
 
     @AddLifecycleHook(ShareOfTries.class)
     @Property(tries = 10_000, edgeCases = EdgeCasesMode.NONE)
-    void answersAsTheModelDoes(@ForAll("sequences") List<Step> steps) {
-        new Comparison().run(steps); // all tries share one instance of this class
+    void matchesReferenceModel(@ForAll("sequences") List<Step> steps) {
+        new Comparison().run(steps); // fresh state, because all tries share one instance of this class
     }
 
     @Provide
@@ -86,7 +86,7 @@ class ModelTest {
         return reads;
     }
 
-    /** Both stores, from empty. */
+    /** The implementation and the model, both initially empty. */
     private static final class Comparison {
         private final MapKeySpace keys = new MapKeySpace();
         private final MemoryLeaseStore store = new MemoryLeaseStore();

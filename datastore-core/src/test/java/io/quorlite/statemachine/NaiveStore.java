@@ -22,9 +22,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * etcd's semantics written down as plainly as can be, to compare the real thing with: every revision is a full
- * copy of the state, every transaction is tried on copies, nothing is clever or fast. It shares no code with
- * what it checks but the values.
+ * A deliberately naive reference model of etcd's semantics. Every revision is a full copy of the state, and every
+ * transaction is first tried on a copy. It shares only the value types with the code under test.
  */
 public final class NaiveStore {
     /** The whole state at each main revision. */
@@ -33,7 +32,7 @@ public final class NaiveStore {
     public final TreeSet<Long> leases = new TreeSet<>();
     public long compacted = -1;
 
-    /** What the last transaction or revocation changed. */
+    /** The events of the last transaction or lease revocation. */
     public List<KeyEvent> events = new ArrayList<>();
 
     public long current() {
@@ -164,7 +163,7 @@ public final class NaiveStore {
         events.add(new KeyEvent(KeyValue.tombstone(key, current() + 1), events.size(), null));
     }
 
-    /** The store's revision as a transaction in progress shows it. */
+    /** Returns the store's revision as the transaction in progress reports it. */
     private long seen() {
         return events.isEmpty() ? current() : current() + 1;
     }
@@ -228,7 +227,7 @@ public final class NaiveStore {
                 || op.minCreateRevision() != 0
                 || op.maxCreateRevision() != 0;
         if (op.limit() > 0 && op.sortOrder() == Op.SortOrder.NONE && !bounded && rows.size() > op.limit()) {
-            rows = new ArrayList<>(rows.subList(0, (int) op.limit() + 1)); // etcd cuts before it sorts
+            rows = new ArrayList<>(rows.subList(0, (int) op.limit() + 1)); // etcd applies the limit before sorting
         }
         rows.removeIf(kv -> op.minModRevision() != 0 && kv.modRevision() < op.minModRevision());
         rows.removeIf(kv -> op.maxModRevision() != 0 && kv.modRevision() > op.maxModRevision());

@@ -6,8 +6,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client that takes as many event messages as it has room for, and complains about what a hub must not do: hand over
- * events when there is no room, from two threads at once, or anything after {@link #fail}. Thread-safe.
+ * A sink that accepts a limited number of event messages and records contract violations by the hub: events while it is
+ * not ready, concurrent deliveries, and any message after {@link #fail}. Thread-safe.
  */
 final class FakeSink implements WatchSink {
     private final List<WatchMessage> messages = new ArrayList<>();
@@ -62,7 +62,7 @@ final class FakeSink implements WatchSink {
         complaints.add(what);
     }
 
-    /** From now on there is room for {@code events} more event messages; the caller says so to the stream. */
+    /** Sets how many more event messages the sink accepts. The caller must then signal readiness to the stream. */
     synchronized void setRoom(long events) {
         room = events;
     }
@@ -75,7 +75,7 @@ final class FakeSink implements WatchSink {
         return List.copyOf(messages);
     }
 
-    /** What was delivered since the last call. */
+    /** Returns the messages delivered since the last call. */
     synchronized List<WatchMessage> take() {
         List<WatchMessage> taken = List.copyOf(messages);
         messages.clear();

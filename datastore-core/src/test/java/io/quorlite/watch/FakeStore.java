@@ -13,8 +13,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store whose history is a sorted map. What is written is committed at once and published by the caller; compaction
- * throws away what etcd's would, so that whoever reads too far back misses events. Thread-safe.
+ * An in-memory store for watch tests. Writes are committed immediately, and the caller publishes them. Compaction
+ * discards the same events as etcd's, so a read from too far back misses events. Thread-safe.
  */
 final class FakeStore implements WatchHistory {
     /** One change of a transaction; a null value deletes. */
@@ -28,7 +28,7 @@ final class FakeStore implements WatchHistory {
     private Runnable aroundReads = () -> {};
     private @Nullable RuntimeException readError;
 
-    /** Runs {@code action} when a read of the history begins and again between reading the rows and their use. */
+    /** Sets an action that runs before each history read, and again before the read returns its rows. */
     void aroundReads(Runnable action) {
         aroundReads = action;
     }
@@ -37,7 +37,10 @@ final class FakeStore implements WatchHistory {
         readError = error;
     }
 
-    /** Commits a transaction; returns its events, none if it changed nothing, in which case the revision stays. */
+    /**
+     * Commits a transaction and returns its events. If nothing changed, the list is empty and the revision stays the
+     * same.
+     */
     synchronized List<KeyEvent> commit(List<Change> changes) {
         List<KeyEvent> events = new ArrayList<>();
         for (Change change : changes) {
@@ -67,12 +70,12 @@ final class FakeStore implements WatchHistory {
                 .toList());
     }
 
-    /** The events of {@code main} as the writer publishes them, which is without the versions before. */
+    /** Returns the events of {@code main} as the apply thread publishes them, without previous versions. */
     synchronized List<KeyEvent> eventsOf(long main) {
         return withoutPrevious(truth.getOrDefault(main, List.of()));
     }
 
-    /** Keeps of each key the newest version at or below {@code to}, a deletion only if it happened at {@code to}. */
+    /** Keeps each key's newest version at or below {@code to}. A deletion is kept only if it happened at {@code to}. */
     synchronized void compact(long to) {
         if (to <= compactRevision || to > revision) {
             throw new IllegalArgumentException("cannot compact to " + to);
@@ -143,7 +146,7 @@ final class FakeStore implements WatchHistory {
         return mainRevision - 1 < compactRevision ? null : alive(key, mainRevision - 1);
     }
 
-    /** As the writer sees it: found also where a compaction has passed it. */
+    /** Returns the previous version as the apply thread finds it, even if that version has been compacted. */
     synchronized @Nullable KeyValue beforeUncompacted(Bytes key, long mainRevision) {
         return alive(key, mainRevision - 1);
     }
@@ -164,7 +167,7 @@ final class FakeStore implements WatchHistory {
         return revision;
     }
 
-    /** Everything that ever happened, compacted or not; each event with the version before. */
+    /** Returns all events by main revision, including compacted ones, each with its previous version. */
     synchronized NavigableMap<Long, List<KeyEvent>> truth() {
         return new TreeMap<>(truth);
     }

@@ -18,9 +18,9 @@ import net.jqwik.api.Provide;
 
 @SingleJdk
 class IntervalTreeTest {
-    /** Adds a range that is not there and removes one that is, and after each step finds what a plain list finds. */
+    /** Toggles random ranges in the tree and compares its lookups with a plain set of ranges. */
     @Property(tries = 2_000)
-    void findsTheRangesThatHoldAKey(@ForAll("ranges") List<KeyRange> toggled) {
+    void findsAllRangesContainingKey(@ForAll("ranges") List<KeyRange> toggled) {
         IntervalTree<KeyRange> tree = new IntervalTree<>();
         Set<KeyRange> model = new LinkedHashSet<>();
         for (KeyRange range : toggled) {

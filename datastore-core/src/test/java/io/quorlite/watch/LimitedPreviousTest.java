@@ -64,7 +64,7 @@ class LimitedPreviousTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void aWatchEndsAsCompactedIfItsPreviousVersionsExceedTheLimit(boolean live) {
+    void watchEndsAsCompactedIfPreviousVersionsExceedLimit(boolean live) {
         if (!live) {
             hub.publish(3, DELETIONS, history);
         }

@@ -4,12 +4,15 @@ import static io.quorlite.watch.WatchTranscript.holds;
 
 import org.junit.jupiter.api.Test;
 
-/** Clients that take less than happens, as transcripts; the commands are {@link WatchTranscript}'s. */
+/**
+ * Transcript tests for clients that consume events more slowly than they occur. See {@link WatchTranscript} for the
+ * commands.
+ */
 class SlowWatchClientTest {
     private static final WatchLimits SMALL = new WatchLimits(3, 5, 2, 1 << 20, 512, 1);
 
     @Test
-    void endsAWatchThatIsOvertakenByCompactionWhileItsClientIsSlow() {
+    void endsSlowWatchIfItsNextRevisionIsCompacted() {
         holds("""
                 watch a
                 > 0 created at 1
@@ -28,7 +31,7 @@ class SlowWatchClientTest {
     }
 
     @Test
-    void buffersNothingForASlowClientAndLosesNothing() {
+    void slowClientCatchesUpWithoutLosingEvents() {
         holds("""
                 watch a..
                 > 0 created at 1
@@ -50,7 +53,7 @@ class SlowWatchClientTest {
     }
 
     @Test
-    void readsAgainWhatASlowClientHadNoRoomFor() {
+    void rereadsEventsThatSlowClientCouldNotAccept() {
         holds("""
                 put a 1
                 put b 1
@@ -70,7 +73,7 @@ class SlowWatchClientTest {
     }
 
     @Test
-    void leavesAWatchLiveWhileItsSlowStreamHasNothingForIt() {
+    void watchStaysLiveOnBlockedStreamIfItMissesNoEvent() {
         holds("""
                 watch a
                 > 0 created at 1
@@ -87,7 +90,7 @@ class SlowWatchClientTest {
     }
 
     @Test
-    void givesStreamsTurns() {
+    void streamsCatchUpRoundRobin() {
         holds("""
                 put a 1
                 put a 2
@@ -109,7 +112,7 @@ class SlowWatchClientTest {
     }
 
     @Test
-    void givesTheWatchesOfAStreamTurns() {
+    void watchesOfOneStreamCatchUpRoundRobin() {
         holds("""
                 put a 1
                 put a 2

@@ -8,14 +8,14 @@ import java.util.concurrent.RejectedExecutionException;
 import org.junit.jupiter.api.Test;
 
 /**
- * Watches that begin in the past, or are thrown back into it, as transcripts; the commands
- * are {@link WatchTranscript}'s.
+ * Transcript tests for watches that start at a past revision or fall behind. See {@link WatchTranscript} for the
+ * commands.
  */
 class WatchCatchUpTest {
     private static final WatchLimits SMALL = new WatchLimits(3, 5, 2, 1 << 20, 512, 1);
 
     @Test
-    void catchesUpFromThePastWithTheStoresRevisionAndJoins() {
+    void catchesUpFromPastRevisionAndBecomesLive() {
         holds("""
                 put a 1
                 put b 1
@@ -48,7 +48,7 @@ class WatchCatchUpTest {
     }
 
     @Test
-    void endsABatchWhereVersionsBeforeAreLarge() {
+    void endsBatchEarlyIfPreviousVersionsAreLarge() {
         holds("""
                 put a 12345678901
                 put b 12345678901
@@ -67,7 +67,7 @@ class WatchCatchUpTest {
     }
 
     @Test
-    void doesNotSendInACatchUpWhatIsNotYetPublished() {
+    void catchUpDoesNotSendUnpublishedRevisions() {
         holds("""
                 put a 1
                 watch a from=2
@@ -83,7 +83,7 @@ class WatchCatchUpTest {
     }
 
     @Test
-    void sharesABatchAmongWatchesEachFromItsOwnStart() {
+    void watchesWithDifferentStartRevisionsShareOneBatch() {
         holds("""
                 put a 1
                 put a 2
@@ -132,7 +132,7 @@ class WatchCatchUpTest {
     }
 
     @Test
-    void endsAWatchThatIsOvertakenByCompactionWhileItCatchesUp() {
+    void endsWatchIfCompactionPassesItDuringCatchUp() {
         holds("""
                 put a 1
                 put a 2
@@ -175,7 +175,7 @@ class WatchCatchUpTest {
     }
 
     @Test
-    void endsWatchesThatASnapshotLeavesBehind() {
+    void endsWatchIfInstalledSnapshotHasCompactedItsEvents() {
         holds("""
                 watch a
                 > 0 created at 1
@@ -191,7 +191,7 @@ class WatchCatchUpTest {
     }
 
     @Test
-    void doesNotEndALiveWatchByASnapshotThatHoldsAllItNeeds() {
+    void liveWatchSurvivesSnapshotThatHasAllItsEvents() {
         holds("""
                 watch a
                 > 0 created at 1
@@ -206,7 +206,7 @@ class WatchCatchUpTest {
     }
 
     @Test
-    void tellsTheStreamsWhoseHistoryCannotBeRead() {
+    void failsOnlyStreamsWhoseHistoryReadFails() {
         holds("""
                 put a 1
                 watch a from=2
@@ -222,7 +222,7 @@ class WatchCatchUpTest {
     }
 
     @Test
-    void tellsAllStreamsWhenNoThreadCatchesUp() {
+    void failsStreamsIfExecutorRejectsCatchUp() {
         WatchHub hub = new WatchHub(
                 new FakeStore(),
                 task -> {

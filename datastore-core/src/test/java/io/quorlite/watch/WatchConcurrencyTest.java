@@ -18,7 +18,9 @@ import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The rules under real threads: a writer, clients that do what clients may at any time, and catch-up between them. */
+/**
+ * Checks the watch guarantees with real threads: a writer, clients that act at random, and concurrent catch-up reads.
+ */
 @RealTime
 @SafetyVerdict
 @Full
@@ -32,7 +34,7 @@ class WatchConcurrencyTest {
 
     @Test
     @Timeout(60)
-    void keepsTheRulesWhileEverybodyActsAtOnce() throws Exception {
+    void keepsWatchGuaranteesUnderConcurrency() throws Exception {
         long seed = Seeds.first();
         ExecutorService readers = Executors.newFixedThreadPool(2);
         ExecutorService actors = Executors.newFixedThreadPool(CLIENTS + 1);

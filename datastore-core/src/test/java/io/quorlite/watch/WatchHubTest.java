@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The rules of watches as transcripts; the commands are {@link WatchTranscript}'s. */
+/** Transcript tests for the basic behaviour of watches. See {@link WatchTranscript} for the commands. */
 class WatchHubTest {
     private static final WatchLimits SMALL = new WatchLimits(3, 5, 2, 1 << 20, 512, 1);
 
@@ -37,7 +37,7 @@ class WatchHubTest {
     }
 
     @Test
-    void rejectsWhatCannotBeWatched() {
+    void rejectsNegativeRevisionEmptyRangeAndDuplicateId() {
         holds("""
                 watch a from=-1
                 > rejected NEGATIVE_REVISION at 1
@@ -120,7 +120,7 @@ class WatchHubTest {
     }
 
     @Test
-    void leavesOutWhatFiltersExclude() {
+    void filtersOutPutsAndDeletesOnRequest() {
         holds("""
                 watch a noput
                 > 0 created at 1
@@ -140,7 +140,7 @@ class WatchHubTest {
     }
 
     @Test
-    void showsTheVersionBeforeToWhomeverAskedForIt() {
+    void includesPreviousVersionOnlyIfRequested() {
         holds("""
                 watch a prev
                 > 0 created at 1
@@ -163,7 +163,7 @@ class WatchHubTest {
     }
 
     @Test
-    void isSilentUntilAFutureStartIsReached() {
+    void sendsNothingUntilFutureStartRevisionIsReached() {
         holds("""
                 watch a from=4
                 > 0 created at 1
@@ -178,7 +178,7 @@ class WatchHubTest {
     }
 
     @Test
-    void answersACancelAndIgnoresAnUnknownId() {
+    void confirmsCancelAndIgnoresUnknownId() {
         holds("""
                 put a 1
                 watch a
@@ -200,7 +200,7 @@ class WatchHubTest {
     }
 
     @Test
-    void isSilentAfterClose() {
+    void sendsNothingAfterClose() {
         holds("""
                 watch a
                 > 0 created at 1
@@ -243,7 +243,7 @@ class WatchHubTest {
     }
 
     @Test
-    void reportsPeriodicProgressToQuietWatchesThatWantIt() {
+    void sendsPeriodicProgressToIdleWatchesThatRequestedIt() {
         holds("""
                 watch a notify
                 > 0 created at 1
@@ -271,7 +271,7 @@ class WatchHubTest {
     }
 
     @Test
-    void tellsAllStreamsWhenItFails() {
+    void hubFailureFailsOpenAndNewStreams() {
         holds("""
                 watch a
                 > 0 created at 1
@@ -287,7 +287,7 @@ class WatchHubTest {
     }
 
     @Test
-    void dropsAStreamWhoseSinkThrowsAndNoOther() {
+    void dropsOnlyStreamWhoseSinkThrows() {
         holds("""
                 watch a
                 > 0 created at 1
@@ -305,7 +305,7 @@ class WatchHubTest {
     }
 
     @Test
-    void sharesOneEventAmongAllWatchesAndLooksUpTheVersionBeforeOnce() {
+    void sharesEventAmongWatchesAndLoadsPreviousVersionOnce() {
         WatchHub hub = new WatchHub(new FakeStore(), task -> {}, WatchLimits.DEFAULT, 1);
         FakeSink sink = new FakeSink();
         WatchStream stream = hub.open(sink);
@@ -332,13 +332,13 @@ class WatchHubTest {
     }
 
     @Test
-    void looksUpNoVersionBeforeThatNobodyWants() {
+    void doesNotLoadPreviousVersionUnlessMatchingWatchWantsIt() {
         WatchHub hub = new WatchHub(new FakeStore(), task -> {}, WatchLimits.DEFAULT, 1);
         WatchStream stream = hub.open(new FakeSink());
         KeyRange all = KeyRange.all();
         stream.create(WatchRequest.of(all, 0));
         stream.create(new WatchRequest(all, 0, 0, true, true, false, false)); // filtered out
-        stream.create(new WatchRequest(all, 9, 0, true, false, false, false)); // not yet
+        stream.create(new WatchRequest(all, 9, 0, true, false, false, false)); // starts in the future
         stream.create(
                 new WatchRequest(KeyRange.single(Bytes.utf8("b")), 0, 0, true, false, false, false)); // another key
         KeyEvent event = new KeyEvent(new KeyValue(Bytes.utf8("a"), Bytes.EMPTY, 1, 2, 2, 0), 0, null);
@@ -351,7 +351,7 @@ class WatchHubTest {
     }
 
     @Test
-    void refusesRevisionsOutOfOrder() {
+    void rejectsOutOfOrderRevisions() {
         WatchHub hub = new WatchHub(new FakeStore(), task -> {}, WatchLimits.DEFAULT, 5);
         KeyEvent eighth = new KeyEvent(KeyValue.tombstone(Bytes.utf8("a"), 8), 0, null);
 
@@ -369,7 +369,7 @@ class WatchHubTest {
     }
 
     @Test
-    void countsWhatMetricsShow() {
+    void statsCountSlowWatchersEventsAndCatchUps() {
         FakeStore store = new FakeStore();
         List<Runnable> tasks = new ArrayList<>();
         WatchHub hub = new WatchHub(store, tasks::add, WatchLimits.DEFAULT, 1);

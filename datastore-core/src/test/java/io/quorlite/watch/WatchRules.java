@@ -16,12 +16,15 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The nine guarantees of etcd's watches, as its robustness tests check them, against the true history: filter, ordered,
- * unique, atomic, bookmarkable, reliable, resumable, isCreate, prevKv; and a tenth, protocol, on the messages' own
- * order. Stricter than etcd's where more is known here: the true start of a watch, and up to where it must be complete.
+ * Checks watch messages against the true history. It covers the nine guarantees from etcd's robustness tests (filter,
+ * ordered, unique, atomic, bookmarkable, reliable, resumable, isCreate, prevKv) and a tenth, protocol, for the order of
+ * the messages themselves. It is stricter than etcd's checks, because it knows each watch's true start and how far the
+ * watch must be complete.
  */
 public final class WatchRules {
-    /** One watch as its client heard it: from its creation on, progress for the whole stream included. */
+    /**
+     * The messages that one watch received after its creation, including progress notifications for the whole stream.
+     */
     record Heard(WatchRequest request, long createdRevision, List<WatchMessage> messages) {
         long firstRevision() {
             return request.startRevision() == 0 ? createdRevision + 1 : request.startRevision();
@@ -33,17 +36,20 @@ public final class WatchRules {
     private final Set<Long> compactions;
 
     /**
-     * @param truth every event that ever was, by main revision, in the order of subs, with the version before
-     * @param compactRevision the highest revision ever compacted to; up to there versions before may be missing
+     * Creates a checker for histories in which no transaction writes a key twice.
+     *
+     * @param truth all events by main revision, in sub revision order, with their previous versions
+     * @param compactRevision the highest compacted revision; up to it, previous versions may be missing
      */
     public WatchRules(NavigableMap<Long, List<KeyEvent>> truth, long compactRevision) {
         this(truth, compactRevision, Set.of());
     }
 
     /**
-     * The same where a transaction may write a key twice.
+     * Creates a checker for histories in which a transaction may write a key twice.
      *
-     * @param compactions every revision compacted to: there only the last event of a key is sure to be heard
+     * @param compactions all revisions that were compacted to; at these, only a key's last event is guaranteed to be
+     *     delivered
      */
     public WatchRules(NavigableMap<Long, List<KeyEvent>> truth, long compactRevision, Set<Long> compactions) {
         this.truth = truth;
@@ -52,9 +58,9 @@ public final class WatchRules {
     }
 
     /**
-     * Breaches in all that a stream said in answer to {@code requests}, which it got in this order.
+     * Returns the violations in the messages of a stream that received {@code requests} in this order.
      *
-     * @param completeTo up to which main revision watches that have not ended must have heard everything
+     * @param completeTo the main revision up to which watches that are still open must have received all events
      */
     public List<String> breachesOfStream(List<WatchRequest> requests, List<WatchMessage> said, long completeTo) {
         List<String> breaches = new ArrayList<>();
@@ -77,7 +83,7 @@ public final class WatchRules {
                 Heard heard = open.get(idOf(message));
                 if (heard != null) {
                     heard.messages().add(message);
-                } else if (!(message instanceof WatchMessage.Cancelled)) { // of a compacted watch, that is
+                } else if (!(message instanceof WatchMessage.Cancelled)) { // a compacted watch may still be cancelled
                     breaches.add("protocol: no such watch: " + message);
                 }
                 if (message instanceof WatchMessage.Cancelled || message instanceof WatchMessage.Compacted) {
@@ -94,7 +100,7 @@ public final class WatchRules {
         return breaches;
     }
 
-    /** Breaches in what one watch heard. */
+    /** Returns the violations in the messages of one watch. */
     List<String> breaches(Heard heard, long completeTo) {
         List<String> breaches = new ArrayList<>();
         checkFilter(heard, breaches);
@@ -267,7 +273,7 @@ public final class WatchRules {
                                 && later.kv().key().equals(event.kv().key()));
     }
 
-    /** How often the event's transaction wrote its key. */
+    /** Returns how often the event's transaction wrote the event's key. */
     private long eventsOfKeyWith(KeyEvent event) {
         return truth.getOrDefault(revision(event), List.of()).stream()
                 .filter(each -> each.kv().key().equals(event.kv().key()))

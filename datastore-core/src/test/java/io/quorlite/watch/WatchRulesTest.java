@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The checker itself: it accepts what a good hub says, and each rule rejects what breaks it. */
+/** Tests the checker itself: it accepts correct messages, and each rule detects its violation. */
 class WatchRulesTest {
     private static final WatchRequest REQUEST =
             new WatchRequest(KeyRange.prefix(Bytes.utf8("a")), 2, 0, true, false, false, false);
@@ -23,7 +23,7 @@ class WatchRulesTest {
     private final List<WatchMessage> good = new ArrayList<>();
     private WatchRules rules = new WatchRules(store.truth(), -1);
 
-    /** Revisions 2 to 5; the watch hears 2 and 3 in one batch, then progress, then 5. */
+    /** Commits revisions 2 to 5. The watch receives 2 and 3 in one batch, then a progress notification, then 5. */
     @BeforeEach
     void recordsAGoodWatch() {
         commit("a1", "x", "a2", "x");
@@ -60,7 +60,7 @@ class WatchRulesTest {
     }
 
     @Test
-    void orderedRejectsSwappedSubs() {
+    void orderedRejectsSwappedSubRevisions() {
         assertBreach("ordered", 1, events(5, event(2, 1), event(2, 0), event(3, 0)));
     }
 
@@ -102,7 +102,7 @@ class WatchRulesTest {
     }
 
     @Test
-    void reliableRejectsAnotherValue() {
+    void reliableRejectsWrongValue() {
         KeyValue truth = event(3, 0).event().kv();
         KeyValue wrong = new KeyValue(truth.key(), Bytes.utf8("z"), 2, 3, 2, 0);
 
@@ -137,7 +137,7 @@ class WatchRulesTest {
     }
 
     @Test
-    void prevKvRejectsAnotherVersionAndAMissingOne() {
+    void prevKvRejectsWrongOrMissingVersion() {
         WatchEvent missing = changed(event(5, 0), event -> new KeyEvent(event.kv(), event.sub(), null));
         WatchEvent wrong = changed(
                 event(5, 0),
@@ -149,7 +149,7 @@ class WatchRulesTest {
     }
 
     @Test
-    void prevKvMayBeMissingWhereItIsCompacted() {
+    void prevKvMayBeMissingAfterCompaction() {
         WatchRules compacted = new WatchRules(store.truth(), 5);
         List<WatchMessage> said = new ArrayList<>(good);
         said.set(3, events(5, changed(event(5, 0), event -> new KeyEvent(event.kv(), event.sub(), null)), event(5, 1)));
@@ -158,7 +158,7 @@ class WatchRulesTest {
     }
 
     @Test
-    void protocolRejectsMessagesOfNoWatchAndMissingAnswers() {
+    void protocolRejectsUnknownWatchAndMissingResponse() {
         assertThat(rules.breachesOfStream(List.of(REQUEST), good.subList(1, 4), 5))
                 .anyMatch(breach -> breach.startsWith("protocol"));
         assertThat(rules.breachesOfStream(List.of(REQUEST, REQUEST), good, 5))

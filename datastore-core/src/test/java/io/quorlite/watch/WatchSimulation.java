@@ -7,15 +7,15 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * A hub with its writer, clients and catch-up work in one thread, every step chosen by a seed: the same seed, the same
- * run. Steps happen also while a round has read the history and not yet finished, and between the commit of a revision
- * and its publication. {@link #run} returns every breach of the rules.
+ * A deterministic, single-threaded simulation of a hub with its writer, clients and catch-up work; a seed chooses every
+ * step. Steps also run in the middle of a catch-up read, and between a revision's commit and its publication.
+ * {@link #run} returns all violations of the watch guarantees.
  */
 final class WatchSimulation {
     private static final int STREAMS_MAX = 5;
     private static final int NESTING_MAX = 2;
 
-    /** A client stream, with what it asked for and up to where its open watches must be complete at the end. */
+    /** A client stream with its sink and the requests that it has sent. */
     private static final class Client {
         final FakeSink sink = new FakeSink();
         final List<WatchRequest> requests = new ArrayList<>();
@@ -51,7 +51,7 @@ final class WatchSimulation {
         return breaches();
     }
 
-    /** What happens while a round reads, before it gets its rows and after. */
+    /** Runs random steps during a catch-up read. Called before and after the rows are read. */
     private void meanwhile() {
         if (nesting < NESTING_MAX) {
             nesting++;
@@ -79,7 +79,7 @@ final class WatchSimulation {
         }
     }
 
-    /** A batch of transactions: all committed, then all published, as apply does it. */
+    /** Commits a batch of transactions and then publishes them all, as the apply thread does. */
     private void write() {
         for (int i = random.nextInt(3); i >= 0; i--) {
             commit();
@@ -88,7 +88,7 @@ final class WatchSimulation {
             compact();
         }
         if (nesting == 0 && random.nextInt(4) == 0) {
-            runTask(); // reads while more is committed than published
+            runTask(); // reads while some committed revisions are unpublished
         }
         publish();
     }
@@ -189,7 +189,7 @@ final class WatchSimulation {
         return Bytes.utf8(number < 3 ? "a/" + number : "b/" + number);
     }
 
-    /** Everybody listens until all that can be said is said. */
+    /** Makes all sinks ready and runs catch-up work until none is left. */
     private void settle() {
         store.aroundReads(() -> {});
         for (Client client : clients) {

@@ -15,16 +15,16 @@ class WatchSimulationTest {
     private static final int STEPS = 150;
 
     @Test
-    void keepsTheRulesWhateverTheOrderOfSteps() {
+    void keepsWatchGuaranteesInRandomInterleavings() {
         for (long seed : Seeds.take(SEEDS)) {
-            keepsTheRulesWithSeed(seed);
+            keepsWatchGuaranteesWithSeed(seed);
         }
     }
 
-    /** Seeds that once failed stay here. */
+    /** Add seeds that have failed here, as regression tests. */
     @ParameterizedTest
     @ValueSource(longs = {0})
-    void keepsTheRulesWithSeed(long seed) {
+    void keepsWatchGuaranteesWithSeed(long seed) {
         List<String> breaches = new WatchSimulation(seed).run(STEPS);
 
         assertThat(breaches).as("seed %d", seed).isEmpty();

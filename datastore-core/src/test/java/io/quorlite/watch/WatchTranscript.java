@@ -16,8 +16,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Runs a hub by commands, one in a line, and writes below each what the streams heard. A test is a
- * transcript that comes out as it went in.
+ * Drives a hub with one command per line, and writes below each command the messages that the streams received. A test
+ * passes if the output equals its input transcript.
  *
  * <pre>
  * put K V; del K     commits and publishes one transaction
@@ -26,11 +26,11 @@ import java.util.stream.Collectors;
  * compact N
  * watch K            or A..B, A.. and P*; then any of: from=N id=N prev noput nodelete notify
  * cancel N, progress, ready, block, room N, close
- * run                does all catching up; "read" does one round
+ * run                runs all pending catch-up rounds; "read" runs one
  * tick, fail MESSAGE, unreadable MESSAGE (the history, from now on), break (the sink, from now on)
  * </pre>
  *
- * A name and a colon before a command choose another stream than the unnamed one.
+ * Prefix a command with a name and a colon to use that stream instead of the default one.
  */
 final class WatchTranscript {
     private final FakeStore store = new FakeStore();
@@ -45,12 +45,12 @@ final class WatchTranscript {
         hub = new WatchHub(store, tasks::add, limits, 1);
     }
 
-    /** Fails unless the transcript comes out as it is. */
+    /** Runs the transcript's commands and asserts that the output equals the transcript. */
     static void holds(String transcript) {
         holds(transcript, WatchLimits.DEFAULT);
     }
 
-    /** The same with other limits. */
+    /** Runs the transcript's commands with the given limits and asserts that the output equals the transcript. */
     static void holds(String transcript, WatchLimits limits) {
         assertThat(run(transcript, limits)).isEqualTo(transcript);
     }

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Clients that connect and stay: newcomers wait until one goes. */
+/** Tests the connection limit: beyond it, new connections wait until others close. */
 @Timeout(60)
 @RealTime
 @Full
@@ -46,8 +46,8 @@ class AcceptLimitTest {
                 idle.add(new Socket(InetAddress.getLoopbackAddress(), server.port()));
             }
             assertThat(version(idle.get(0), ANSWER_MILLIS_MAX)).startsWith("HTTP/1.1 200");
-            // Connections are accepted in the order in which they came: the last is connected as far as it can tell,
-            // and waits.
+            // Connections are accepted in arrival order. The last one has completed its TCP handshake but waits in the
+            // backlog.
             long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
             while (server.connections() < CONNECTIONS_MAX && System.nanoTime() < deadline) {
                 TimeUnit.MILLISECONDS.sleep(5);
@@ -70,9 +70,9 @@ class AcceptLimitTest {
         }
     }
 
-    /** An API server on the same host opens a connection for each kind of object. */
+    /** A Kubernetes API server on the same host opens one connection per resource type. */
     @Test
-    void aUnixSocketServesAsManyConnectionsAsTcp(@TempDir Path directory) throws Exception {
+    void unixSocketServesAsManyConnectionsAsTcp(@TempDir Path directory) throws Exception {
         Path socket = directory.resolve("etcd.sock");
         List<SocketChannel> clients = new ArrayList<>();
         try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(directory.resolve("data")));

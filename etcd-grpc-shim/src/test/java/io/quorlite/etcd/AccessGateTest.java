@@ -41,14 +41,17 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A token that another member has just made: the call waits until this one knows it too. */
+/**
+ * Tests calls with a token that another member has just issued: the call waits until this member has resolved the
+ * token.
+ */
 @RealTime
 @SafetyVerdict
 class AccessGateTest {
     private static final PutRequest PUT =
             PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build();
 
-    /** Of a member that does not know any, and hears of them when the test says so. */
+    /** A token store whose lookups stay pending until the test completes them. */
     private static final class LateTokens implements CallerTokens {
         final BlockingQueue<CompletableFuture<Optional<Caller>>> asked = new LinkedBlockingQueue<>();
         final BlockingQueue<String> used = new LinkedBlockingQueue<>();
@@ -78,7 +81,7 @@ class AccessGateTest {
     }
 
     @Test
-    void aCallWaitsForItsCallerToBeKnown(@TempDir Path directory) throws Exception {
+    void callWaitsUntilItsTokenIsResolved(@TempDir Path directory) throws Exception {
         LateTokens tokens = new LateTokens();
         try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(directory))) {
             AccessGate gate = new AccessGate(store, AccessConfig.DEFAULT, tokens);
@@ -104,7 +107,10 @@ class AccessGateTest {
         }
     }
 
-    /** Who has a token knows that users matter; this member may hear of it last. */
+    /**
+     * Enables authentication while a call with a token is waiting. A client can have a token before this member has
+     * applied the change that enables authentication.
+     */
     private static void enableUsers(Channel client, LateTokens tokens, Datastore store) throws Exception {
         Accounts accounts = store.client(Caller.HOST).accounts();
         accounts.change(AuthChange.addUser("root", null)).get(30, TimeUnit.SECONDS);
@@ -179,7 +185,7 @@ class AccessGateTest {
                 .hasMessageContaining("etcdserver: invalid auth token");
         third.complete(Optional.of(new Caller.User("root", Long.MAX_VALUE)));
         assertThat(put(client)).isNotDone();
-        tokens.next().complete(Optional.empty()); // behind it on the same connection
+        tokens.next().complete(Optional.empty()); // this call follows the cancellation on the same connection
         assertThat(store.revision()).isEqualTo(before + 1);
     }
 

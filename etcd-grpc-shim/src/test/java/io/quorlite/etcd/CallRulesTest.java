@@ -36,22 +36,22 @@ class CallRulesTest {
                 .flatMap(methods -> methods.stream().map(MethodDescriptor::getFullMethodName));
     }
 
-    /** What is new in a {@code .proto} file needs a line in the table. */
+    /** Every method that is added to a {@code .proto} file needs an entry in the table. */
     @ParameterizedTest
     @MethodSource("calls")
-    void saysWhoMayMakeEveryCall(String call) {
+    void hasAuthorizationRuleForEveryMethod(String call) {
         assertThat(CallRules.of(call)).isNotNull();
     }
 
-    /** A service of somebody else's gets none by forgetting it. */
+    /** A method that was left out of the table must not become accessible by default. */
     @Test
-    void letsNobodyMakeOthers() {
+    void rejectsMethodWithoutRule() {
         assertThatThrownBy(() -> CallRules.of("etcdserverpb.KV/Steal")).hasMessageContaining("KV/Steal");
     }
 
-    /** Of these etcd 3.6 says the same; a change here is one for whoever has users. */
+    /** These rules match etcd 3.6. Changing them affects every cluster that has authentication enabled. */
     @Test
-    void letsRootAloneRunTheCluster() {
+    void requiresRootOnlyForAdministrativeMethods() {
         List<String> root =
                 calls().filter(call -> CallRules.of(call) == CallRules.ROOT).toList();
 

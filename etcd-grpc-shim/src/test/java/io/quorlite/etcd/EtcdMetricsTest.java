@@ -46,15 +46,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two members, as some metrics are of the other one. */
+/** Tests the etcd-compatible metrics. It runs two members, because some metrics describe a peer. */
 @Timeout(120)
 @RealTime
 class EtcdMetricsTest {
     private static final ByteString SECRET = ByteString.copyFromUtf8("secret-text");
 
     /**
-     * What the dashboard and the rules of etcd's own mixin select, older ones among them: a metric, and labels that
-     * they compare or group by; with a value where they name one.
+     * The metrics that the dashboard and alert rules of etcd's mixin select, including older ones. Each line has a
+     * metric name and the labels that are matched or grouped by, with a value if a specific one is selected.
      */
     private static final String SELECTED = """
             etcd_server_has_leader
@@ -159,7 +159,7 @@ class EtcdMetricsTest {
     }
 
     @Test
-    void hasAllThatEtcdsDashboardAndRulesSelect() throws Exception {
+    void exposesAllMetricsUsedByEtcdDashboardAndRules() throws Exception {
         await(
                 "the other member was measured",
                 () -> !scrape().find("etcd_network_peer_round_trip_time_seconds_count", Map.of())
@@ -185,7 +185,7 @@ class EtcdMetricsTest {
     }
 
     @Test
-    void countsWhatClientsDo() throws Exception {
+    void countsClientRequests() throws Exception {
         ScrapedMetrics before = scrape();
         double putsHandled = handled("Put", "OK");
 
@@ -212,7 +212,7 @@ class EtcdMetricsTest {
     }
 
     @Test
-    void countsTransactionsThatDoNotHoldAndThoseRefused() throws Exception {
+    void countsFailedComparesAndRejectedTransactions() throws Exception {
         double txns = scrape().value("etcd_mvcc_txn_total");
         double refused = handled("Txn", "InvalidArgument");
         RequestOp write = RequestOp.newBuilder().setRequestPut(put("b")).build();
@@ -241,7 +241,7 @@ class EtcdMetricsTest {
     }
 
     @Test
-    void seesWatchesAndTheSlowOnesAmongThem() throws Exception {
+    void countsWatchesAndSlowWatches() throws Exception {
         double events = scrape().value("etcd_debugging_mvcc_events_total");
         try (WatchStream slow = store.watch(new Deaf())) {
             slow.create(new io.quorlite.watch.WatchRequest(KeyRange.all(), 0, 0, false, false, false, false));
@@ -269,7 +269,7 @@ class EtcdMetricsTest {
         await("its end was seen", () -> handled("Watch", "Canceled") == cancelled + 1);
     }
 
-    /** Never takes anything. */
+    /** A sink that is never ready for events. */
     private static final class Deaf implements WatchSink {
         @Override
         public boolean isReady() {
@@ -284,7 +284,7 @@ class EtcdMetricsTest {
     }
 
     @Test
-    void saysNothingThatClientsSaid() throws Exception {
+    void metricsContainNoClientSuppliedText() throws Exception {
         kv().put(put("secret-key"));
         MethodDescriptor<PutRequest, WatchResponse> madeUp = MethodDescriptor.<PutRequest, WatchResponse>newBuilder()
                 .setType(MethodDescriptor.MethodType.UNARY)
@@ -303,7 +303,7 @@ class EtcdMetricsTest {
     }
 
     @Test
-    void comeOutOfTheMemoryOfAnswersWhichProbesDoNotNeed() throws Exception {
+    void metricsCountAgainstResponseMemoryButProbesDoNot() throws Exception {
         EtcdServerConfig narrow = EtcdServerConfig.builder()
                 .listen("127.0.0.1", 0)
                 .clients(new ClientLimits(100, 100, 20_000, 20_000))

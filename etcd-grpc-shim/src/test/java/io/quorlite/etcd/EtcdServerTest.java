@@ -80,7 +80,7 @@ class EtcdServerTest {
         store = Datastore.open(DatastoreConfig.builder(directory.resolve("data"))
                 .clientUrls(List.of("http://example:2379"))
                 .build());
-        store.checkLinearizable().get(30, TimeUnit.SECONDS); // a probe says so where there is no leader yet
+        store.checkLinearizable().get(30, TimeUnit.SECONDS); // health probes fail until there is a leader
         server = EtcdServer.start(store, config().build());
         channel = NettyChannelBuilder.forAddress("127.0.0.1", server.port())
                 .usePlaintext()
@@ -95,7 +95,7 @@ class EtcdServerTest {
     }
 
     @Test
-    void answersWithTheWholeHeader() {
+    void responsesHaveCompleteHeader() {
         ResponseHeader put = kv().put(put("k", 10)).getHeader();
         ResponseHeader range =
                 kv().range(RangeRequest.newBuilder().setKey(utf8("k")).build()).getHeader();
@@ -108,7 +108,7 @@ class EtcdServerTest {
     }
 
     @Test
-    void reportsItsStatusInAgreementWithItsMembers() {
+    void statusAgreesWithMemberList() {
         kv().put(put("k", 10));
 
         StatusResponse status = MaintenanceGrpc.newBlockingStub(channel).status(StatusRequest.getDefaultInstance());
@@ -138,7 +138,7 @@ class EtcdServerTest {
     }
 
     @Test
-    void probesTakeGetAlone() {
+    void probesAcceptOnlyGet() {
         for (String path : List.of("/health", "/livez", "/readyz", "/readyz/non_learner", "/version")) {
             assertThat(server.probe("GET", path).join().status()).isEqualTo(200);
             assertThat(server.probe("POST", path).join())
@@ -147,7 +147,7 @@ class EtcdServerTest {
     }
 
     @Test
-    void keepsLeasesAliveInTheOrderAskedAndSaysZeroForAnUnknownOne() throws InterruptedException {
+    void keepAliveRespondsInOrderWithZeroTtlForUnknownLease() throws InterruptedException {
         LeaseGrantResponse lease = LeaseGrpc.newBlockingStub(channel)
                 .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(60).build());
         BlockingQueue<LeaseKeepAliveResponse> answers = new LinkedBlockingQueue<>();
@@ -184,7 +184,7 @@ class EtcdServerTest {
     }
 
     @Test
-    void tellsSilentWatchesOfProgressAsOftenAsSet() throws Exception {
+    void sendsProgressToIdleWatchesAtConfiguredInterval() throws Exception {
         EtcdServerConfig often =
                 config().watchProgressInterval(Duration.ofMillis(100)).build();
         try (EtcdServer second = EtcdServer.start(store, often)) {
@@ -220,21 +220,21 @@ class EtcdServerTest {
     }
 
     @Test
-    void refusesAWriteThatIsTooLargeWithEtcdsWords() {
+    void rejectsOversizedWriteWithEtcdError() {
         assertThatThrownBy(() -> kv().put(put("k", 1_600_000)))
                 .hasMessage("INVALID_ARGUMENT: etcdserver: request is too large");
         assertThat(kv().put(put("k", 1_500_000)).getHeader().getRevision()).isEqualTo(2);
     }
 
     @Test
-    void refusesAMessageThatIsFarTooLargeAsGrpcDoes() {
+    void rejectsMessageAboveGrpcLimitAsResourceExhausted() {
         assertThatThrownBy(() -> kv().put(put("k", 3_000_000)))
                 .extracting(e -> ((StatusRuntimeException) e).getStatus().getCode())
                 .isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
     }
 
     @Test
-    void refusesBytesThatAreNoMessage() {
+    void rejectsMalformedProtobuf() {
         MethodDescriptor<EncodedReply, io.quorlite.etcd.proto.rpc.PutResponse> method = KVGrpc.getPutMethod().toBuilder(
                         EncodedReplyMarshaller.INSTANCE, KVGrpc.getPutMethod().getResponseMarshaller())
                 .build();
@@ -247,9 +247,9 @@ class EtcdServerTest {
                 .hasMessageStartingWith("INTERNAL: grpc: error unmarshalling request: ");
     }
 
-    /** As grpcurl asks for it, older ones by the former name. */
+    /** Uses server reflection as grpcurl does. Older versions use the v1alpha service name. */
     @Test
-    void showsItsSchema() {
+    void servesSchemaThroughReflection() {
         for (MethodDescriptor<ServerReflectionRequest, ServerReflectionResponse> method : List.of(
                 ServerReflectionGrpc.getServerReflectionInfoMethod(),
                 ServerReflectionGrpc.getServerReflectionInfoMethod().toBuilder()
@@ -281,14 +281,14 @@ class EtcdServerTest {
     }
 
     @Test
-    void refusesADowngradeToNoVersion() {
+    void rejectsDowngradeWithoutTargetVersion() {
         assertThatThrownBy(
                         () -> MaintenanceGrpc.newBlockingStub(channel).downgrade(DowngradeRequest.getDefaultInstance()))
                 .hasMessage("INVALID_ARGUMENT: etcdserver: wrong downgrade target version format");
     }
 
     @Test
-    void saysWhichAddressIsTaken() throws IOException {
+    void bindFailureNamesPortInUse() throws IOException {
         try (ServerSocket taken = new ServerSocket(0)) {
             assertThatThrownBy(() -> EtcdServer.start(
                             store,
@@ -301,7 +301,7 @@ class EtcdServerTest {
     }
 
     @Test
-    void servesAUnixSocketBesideTcp() throws Exception {
+    void servesUnixSocketAndTcpTogether() throws Exception {
         org.junit.jupiter.api.Assumptions.assumeTrue(Epoll.isAvailable(), "needs epoll");
         Path socket = directory.resolve("etcd.sock");
         @SuppressWarnings("deprecation") // as in EventLoops
@@ -324,7 +324,7 @@ class EtcdServerTest {
     }
 
     @Test
-    void stopsMoreThanOnceAndLeavesTheStoreOpen() {
+    void stopIsIdempotentAndLeavesStoreOpen() {
         server.stop();
         server.stop();
 

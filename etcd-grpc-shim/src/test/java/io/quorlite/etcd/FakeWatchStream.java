@@ -9,8 +9,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 
 /**
- * A store's stream of watches that the test plays: it answers creates with ids from 0, and sends what the test gives
- * it.
+ * A watch stream that the test controls. It confirms creations with ids from 0 and records the calls it gets; the test
+ * sends messages through the sink.
  */
 final class FakeWatchStream implements WatchStream {
     final WatchSink sink;
@@ -27,7 +27,7 @@ final class FakeWatchStream implements WatchStream {
     @Override
     public synchronized void create(WatchRequest request) {
         sink.deliver(new WatchMessage.Created(nextId++, 1));
-        creates.add(request); // last: whoever takes it may count on the answer being queued
+        creates.add(request); // last, so the response is already queued when the test sees the request
     }
 
     @Override

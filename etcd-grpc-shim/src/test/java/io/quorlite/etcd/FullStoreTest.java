@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A store that is full to the brim is freed as an etcd is, with nothing but etcd's own tool. */
+/** Tests that a store that has reached its quota can be recovered like etcd, using only etcdctl. */
 @Timeout(120)
 @RealTime
 @SafetyVerdict
@@ -31,7 +31,7 @@ class FullStoreTest {
     Path folder;
 
     @Test
-    void isFreedByEtcdctlAlone() throws Exception {
+    void recoversFromExceededQuotaWithEtcdctl() throws Exception {
         assumeTrue(RealEtcd.programs().isPresent(), RealEtcd.MISSING);
         DatastoreConfig small =
                 DatastoreConfig.builder(folder).quotaBytes(2_000_000).build();
@@ -56,7 +56,7 @@ class FullStoreTest {
         }
     }
 
-    /** Puts values of that size until none is taken any more. */
+    /** Puts values of the given size until the store rejects one for lack of space. */
     private static void fill(Datastore store, int valueBytes) {
         for (int i = 0; ; i++) {
             try {

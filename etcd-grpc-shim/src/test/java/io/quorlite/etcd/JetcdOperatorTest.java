@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What {@link JetcdTest} leaves out of the calls that etcd's Java client has: those of whoever looks after a cluster. */
+/** Tests the administrative calls of jetcd, etcd's Java client, and others that {@link JetcdTest} does not cover. */
 @Timeout(120)
 @RealTime
 @Full
@@ -78,7 +78,7 @@ class JetcdOperatorTest {
     }
 
     @Test
-    void membersComeAndGo() throws Exception {
+    void addsUpdatesAndRemovesMember() throws Exception {
         Cluster members = client.getClusterClient();
         assertThat(members.listMember().get().getMembers())
                 .extracting(Member::getName)
@@ -103,7 +103,7 @@ class JetcdOperatorTest {
     }
 
     @Test
-    void eachMemberIsLookedAfterAtItsAddress() throws Exception {
+    void maintenanceCallsWorkOnEachMember() throws Exception {
         Maintenance maintenance = client.getMaintenanceClient();
         long revision = client.getKVClient()
                 .put(bytes("hashed"), bytes("1"))
@@ -126,7 +126,7 @@ class JetcdOperatorTest {
     }
 
     @Test
-    void alarmsAreListedAndEnded() throws Exception {
+    void listsAndDisarmsAlarms() throws Exception {
         Maintenance maintenance = client.getMaintenanceClient();
         cluster.members().get(1).store().quotaBytes(1);
         await(() -> maintenance.listAlarms().get().getAlarms().size() == 1);
@@ -140,7 +140,7 @@ class JetcdOperatorTest {
     }
 
     @Test
-    void leadershipMoves() throws Exception {
+    void transfersLeadership() throws Exception {
         int leader = leading();
         long itself =
                 cluster.members().get(leader).store().status().replication().memberId();
@@ -165,11 +165,11 @@ class JetcdOperatorTest {
                 return i;
             }
         }
-        return leading(); // it changed just now
+        return leading(); // the leader has just changed; retry
     }
 
     @Test
-    void historyIsCompactedAndWatchesToldOfProgress() throws Exception {
+    void compactsHistoryAndSendsWatchProgress() throws Exception {
         KV kv = client.getKVClient();
         kv.put(bytes("old"), bytes("1")).get();
         long revision = kv.put(bytes("old"), bytes("2")).get().getHeader().getRevision();
@@ -196,7 +196,7 @@ class JetcdOperatorTest {
     }
 
     @Test
-    void aLeaseIsKeptAliveByItself() throws Exception {
+    void clientKeepsLeaseAliveAutomatically() throws Exception {
         long lease = client.getLeaseClient().grant(3).get().getID();
         BlockingQueue<Long> renewals = new LinkedBlockingQueue<>();
         StreamObserver<LeaseKeepAliveResponse> observer = new StreamObserver<>() {
@@ -223,7 +223,7 @@ class JetcdOperatorTest {
     }
 
     @Test
-    void usersAndRolesComeAndGo() throws Exception {
+    void addsAndDeletesUsersAndRoles() throws Exception {
         Auth auth = client.getAuthClient();
         ByteSequence bob = bytes("bob");
         ByteSequence reader = bytes("reader");

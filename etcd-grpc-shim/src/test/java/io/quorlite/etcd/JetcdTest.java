@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** etcd's Java client works unchanged. */
+/** Tests that jetcd, etcd's Java client, works unchanged. */
 @Timeout(60)
 @RealTime
 @SafetyVerdict
@@ -112,7 +112,7 @@ class JetcdTest {
     }
 
     @Test
-    void watchesThePastAndWhatFollows() throws Exception {
+    void watchReceivesPastAndNewEvents() throws Exception {
         KV kv = client.getKVClient();
         kv.put(bytes("w"), bytes("before")).get();
         BlockingQueue<WatchEvent> events = new LinkedBlockingQueue<>();
@@ -168,7 +168,10 @@ class JetcdTest {
         }
     }
 
-    /** A busy machine may come to the put when the lease is over: then once more, with another. */
+    /**
+     * Puts a key with a one-second lease. On a busy machine the lease can expire before the put, so it retries with a
+     * new lease.
+     */
     private void putForASecond(String key) throws Exception {
         for (boolean done = false; !done; ) {
             long lease = client.getLeaseClient().grant(1).get().getID();
@@ -183,7 +186,7 @@ class JetcdTest {
     }
 
     @Test
-    void asksInTheNameOfItsUser() throws Exception {
+    void enforcesPermissionsOfAuthenticatedUser() throws Exception {
         enableUsers();
 
         try (Client alice = login("alice");
@@ -216,10 +219,13 @@ class JetcdTest {
         }
     }
 
-    /** Its token is over, with the stream; the client gets another one, and goes on where it was. */
+    /**
+     * A password change invalidates the token and ends the stream. The client authenticates again and resumes the
+     * watch.
+     */
     @Test
     @Full
-    void watchesGoOnWithAnotherToken() throws Exception {
+    void watchResumesWithNewTokenAfterPasswordChange() throws Exception {
         enableUsers();
 
         try (Client alice = login("alice");
@@ -240,7 +246,10 @@ class JetcdTest {
         }
     }
 
-    /** The client does not wait until a watch is there: one that begins "now" may begin behind the next write. */
+    /**
+     * Returns options for a watch from the next revision. jetcd does not wait for a watch to be created, so a watch
+     * without a start revision could miss the next write.
+     */
     private static WatchOption fromNextWrite(Client root) throws Exception {
         long revision = root.getKVClient().get(bytes("a")).get().getHeader().getRevision();
         return WatchOption.builder().withRevision(revision + 1).build();

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** etcd's methods with JSON over HTTP/1.1, as clients without gRPC call them. */
+/** Tests etcd's methods as JSON over HTTP/1.1, as clients without gRPC call them. */
 @Timeout(60)
 @RealTime
 @SafetyVerdict
@@ -104,7 +104,7 @@ class JsonOverHttpTest {
     }
 
     @Test
-    void aWatchHearsEventsLineByLineAndEndsWithItsClient() throws Exception {
+    void watchStreamsEventsAsLinesAndEndsWhenClientDisconnects() throws Exception {
         long before = store.counts().watches().streams();
         String watch = "{\"create_request\":{\"key\":\"d2F0Y2hlZA==\"}}";
         try (Socket socket = send(request("1.0", "/v3/watch", watch))) {
@@ -112,7 +112,7 @@ class JsonOverHttpTest {
                     new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8));
             String line;
             do {
-                line = answer.readLine(); // the head
+                line = answer.readLine(); // skip the headers
             } while (!line.isEmpty());
             assertThat(answer.readLine())
                     .startsWith("{\"result\":{\"header\":{")
@@ -125,7 +125,7 @@ class JsonOverHttpTest {
     }
 
     @Test
-    void aCallEndsWhenItsClientWaitsNoLonger() throws Exception {
+    void callEndsAtClientDeadline() throws Exception {
         HttpResponse<String> watched =
                 post("/v3/watch", "{\"create_request\":{\"key\":\"YQ==\"}}", "Grpc-Timeout", "50m");
 
@@ -134,9 +134,9 @@ class JsonOverHttpTest {
                         + "\"http_status\":\"Gateway Timeout\",\"code\":4}}\n");
     }
 
-    /** They are answered in their order, whatever comes with the first. */
+    /** Pipelined requests get their responses in request order. */
     @Test
-    void takesRequestsThatComeTogether() throws Exception {
+    void servesPipelinedRequestsInOrder() throws Exception {
         try (Socket socket = send(
                 request("1.1", "/v3/kv/put", PUT),
                 request("1.1", "/v3/lease/keepalive", "{\"ID\":5}"),
@@ -148,9 +148,9 @@ class JsonOverHttpTest {
         }
     }
 
-    /** As Patroni and APISIX log in. */
+    /** Authenticates in the way that Patroni and APISIX do. */
     @Test
-    void usersLogInAndShowTheirToken() throws Exception {
+    void authenticatesAndAcceptsTokenInAuthorizationHeader() throws Exception {
         String root = "{\"name\":\"root\",\"user\":\"root\",\"role\":\"root\",\"password\":\"secret\"}";
         for (String path : new String[] {"role/add", "user/add", "user/grant", "enable"}) {
             assertThat(post("/v3/auth/" + path, root).statusCode()).as(path).isEqualTo(200);
@@ -176,17 +176,17 @@ class JsonOverHttpTest {
         }
     }
 
-    /** A browser reaches a store on loopback, and sends it what any site's page wants. */
+    /** A browser can reach a store on loopback, and any website can make it send requests there. */
     @Test
-    void pagesOfOtherSitesWriteNothing() throws Exception {
+    void rejectsCrossSiteWrites() throws Exception {
         String key = "{\"key\":\"cGFnZQ==\",\"value\":\"MQ==\"}";
-        // the kind of request that a browser sends without asking first
+        // a simple request, which a browser sends without a CORS preflight
         HttpResponse<String> refused =
                 post("/v3/kv/put", key, "Origin", "http://evil.example", "Content-Type", "text/plain");
         assertThat(refused.statusCode()).isEqualTo(403);
         assertThat(refused.body())
                 .contains("a web page (http://evil.example) asks this, in somebody's browser", "'cors'");
-        // one whose name was made to mean this host
+        // a page that has reached this host through DNS rebinding
         assertThat(post("/v3/kv/put", key, "Sec-Fetch-Site", "same-origin").statusCode())
                 .isEqualTo(403);
         assertThat(post("/v3/kv/range", "{\"key\":\"cGFnZQ==\"}").body()).doesNotContain("kvs");
@@ -197,7 +197,7 @@ class JsonOverHttpTest {
     }
 
     @Test
-    void browsersMayAskBeforeTheySend() throws Exception {
+    void corsPreflightAllowsOnlyConfiguredOrigins() throws Exception {
         for (String origin : new String[] {UI, "http://evil.example"}) {
             HttpRequest asked = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.port() + "/v3/kv/put"))
                     .method("OPTIONS", HttpRequest.BodyPublishers.noBody())
@@ -211,7 +211,7 @@ class JsonOverHttpTest {
     }
 
     @Test
-    void refusesWhatIsTooLarge() throws Exception {
+    void rejectsOversizedRequests() throws Exception {
         String value = "A".repeat(4 << 20);
         HttpResponse<String> unread = post("/v3/kv/put", "{\"key\":\"YQ==\",\"value\":\"" + value + "\"}");
         assertThat(unread.statusCode()).isEqualTo(413);
@@ -224,9 +224,12 @@ class JsonOverHttpTest {
         await("nothing is kept of them", () -> server.unreadBytes() == 0);
     }
 
-    /** Who sends on has the answer all the same; a connection that is reset takes it along. */
+    /**
+     * The server must not reset the connection while the client is still sending, because that would discard the
+     * response.
+     */
     @Test
-    void whoSendsTooMuchIsToldSoThoughHeGoesOn() throws Exception {
+    void clientThatKeepsSendingOversizedBodyReceives413() throws Exception {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.port())) {
             socket.setSoTimeout(60_000);
             OutputStream out = socket.getOutputStream();
@@ -235,16 +238,16 @@ class JsonOverHttpTest {
             for (int sent = 0; sent < 9; sent++) {
                 out.write(part);
                 out.flush();
-                TimeUnit.MILLISECONDS.sleep(20); // the pace of a slow line
+                TimeUnit.MILLISECONDS.sleep(20); // simulates a slow connection
             }
             byte[] answer = socket.getInputStream().readNBytes(12);
             assertThat(new String(answer, US_ASCII)).isEqualTo("HTTP/1.1 413");
         }
     }
 
-    /** Ten thousand empty lists take a hundred times their text. */
+    /** Ten thousand empty JSON arrays need a hundred times more memory than their text. */
     @Test
-    void refusesWhatItHasNoMemoryToRead() throws Exception {
+    void rejectsJsonThatNeedsTooMuchMemoryToParse() throws Exception {
         EtcdServerConfig small = EtcdServerConfig.builder()
                 .listen("127.0.0.1", 0)
                 .clients(new ClientLimits(100, 20, 1 << 20, 1 << 20))

@@ -56,7 +56,7 @@ class JwtTokensTest {
     }
 
     @Test
-    void holdForTheirTimeAlsoWhereTheyAreKnown() throws Exception {
+    void tokenExpiresAfterTtlEvenIfCached() throws Exception {
         String token = tokens.begin("alice", 7).get(30, TimeUnit.SECONDS);
 
         assertThat(find(token)).contains(new Caller.User("alice", 7));
@@ -68,7 +68,7 @@ class JwtTokensTest {
     }
 
     @Test
-    void othersMayMakeThem() throws Exception {
+    void acceptsExternallyIssuedTokens() throws Exception {
         assertThat(claiming("{'username':'a','revision':1}")).contains(new Caller.User("a", 1));
         assertThat(claiming("{'username':'a','revision':1,'nbf':1000000,'exp':1000000.5,'iss':'b'}"))
                 .contains(new Caller.User("a", 1));
@@ -89,7 +89,7 @@ class JwtTokensTest {
                 "{'username':'a','revision':1,'exp':1e999}",
                 "{'username':'a','revision':1,'nbf':'1000001'}"
             })
-    void holdForNobodyElse(String claims) throws Exception {
+    void rejectsTokensWithInvalidClaims(String claims) throws Exception {
         assertThat(claiming(claims)).isEmpty();
     }
 
@@ -106,7 +106,7 @@ class JwtTokensTest {
             jwt,sign-method=HS256,priv-key=KEY,ttl=5    | ttl is 1s or more, such as 300s, 5m or 1h30m; not 5
             jwt,sign-method=HS256,priv-key=KEY,ttl=-5m  | ttl is 1s or more
             """)
-    void wrongSettingsAreNamed(String text, String message) throws Exception {
+    void invalidSettingsProduceSpecificErrors(String text, String message) throws Exception {
         Path key = Files.write(temp.resolve("key"), new byte[] {1});
         assertThatThrownBy(() -> TokenSettings.parse(text.replace("KEY", key.toString())))
                 .isInstanceOf(IllegalArgumentException.class)

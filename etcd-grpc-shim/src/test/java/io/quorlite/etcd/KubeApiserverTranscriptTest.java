@@ -22,11 +22,16 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A Kubernetes API server must not notice that this is not the etcd it was recorded with. */
+/**
+ * Replays the traffic of a Kubernetes API server that was recorded against etcd, and checks that the responses match.
+ */
 @RealTime
 @SafetyVerdict
 class KubeApiserverTranscriptTest {
-    /** A revision in the midst of it, before which nobody looks afterwards. */
+    /**
+     * The revision in the middle of the transcript at which the store is restored. No later request reads an earlier
+     * revision.
+     */
     private static final long LOST = 200;
 
     @TempDir
@@ -43,14 +48,14 @@ class KubeApiserverTranscriptTest {
     }
 
     @Test
-    void oneNodeAnswersAsTheRecordedEtcdDid() throws Exception {
+    void singleNodeMatchesRecordedEtcdResponses() throws Exception {
         replayAgainst(List.of(serve(DatastoreConfig.inDirectory(directory))));
     }
 
     @Test
     @Full
-    void threeNodesAnswerAsTheRecordedEtcdDidWhicheverIsAsked() throws Exception {
-        // a busy machine may not change its leader here: nothing is asked twice, as nothing was
+    void everyNodeOfThreeMatchesRecordedEtcdResponses() throws Exception {
+        // Long timeouts keep a busy machine from changing the leader, because the replay never retries a call.
         TestCluster cluster = TestCluster.start(
                 3, settings -> settings.electionTimeout(Duration.ofSeconds(2)).requestTimeout(Duration.ofSeconds(60)));
         opened.push(cluster);
@@ -62,7 +67,7 @@ class KubeApiserverTranscriptTest {
     }
 
     @Test
-    void oneThatIsRestoredFromABackupGoesOn() throws Exception {
+    void replayContinuesAfterRestoreFromBackup() throws Exception {
         Path backup = directory.resolve("backup");
         DatastoreConfig fresh = DatastoreConfig.inDirectory(directory.resolve("fresh"));
         List<String> first = List.of(serve(DatastoreConfig.inDirectory(directory.resolve("lost"))));

@@ -43,10 +43,10 @@ class LateServiceTest {
                 io.grpc.reflection.v1alpha.ServerReflectionGrpc.getServiceDescriptor());
     }
 
-    /** What is new in a {@code .proto} file, and takes or gives a stream, needs a line in the table. */
+    /** Every streaming method that is added to a {@code .proto} file needs an entry in the table of LateService. */
     @ParameterizedTest
     @MethodSource("services")
-    void promisesTheMethodsThatTheSchemaHas(ServiceDescriptor generated) {
+    void declaresSameMethodsAsGeneratedService(ServiceDescriptor generated) {
         ServiceDescriptor late = new LateService(generated.getName(), () -> {
                     throw new AssertionError("it is not called yet");
                 })
@@ -62,7 +62,7 @@ class LateServiceTest {
     }
 
     @Test
-    void isBoundOnceAndTellsTheSchema() {
+    void bindsLazilyOnceAndExposesSchema() {
         AtomicInteger bound = new AtomicInteger();
         BindableService health = () -> {
             bound.incrementAndGet();

@@ -42,7 +42,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** etcd's locks and elections, as its Java client uses them. Each case has a name of its own in the same store. */
+/**
+ * Tests etcd's lock and election services through jetcd. All tests share one store, and each uses its own lock or
+ * election name.
+ */
 @Timeout(60)
 @RealTime
 @SafetyVerdict
@@ -74,7 +77,7 @@ class LockAndElectionTest {
     }
 
     @Test
-    void aLockGoesFromOneToTheNextInTheirOrder() throws Exception {
+    void waitersAcquireLockInFifoOrder() throws Exception {
         ByteSequence first = locks.lock(bytes("order"), lease()).get().getKey();
         CompletableFuture<LockResponse> second = locks.lock(bytes("order"), lease());
         awaitPlaces("order", 2);
@@ -91,7 +94,7 @@ class LockAndElectionTest {
     }
 
     @Test
-    void whoHasTheLockHasItWhenHeAsksAgain() throws Exception {
+    void lockIsReentrantForSameLease() throws Exception {
         long lease = lease();
 
         ByteSequence key = locks.lock(bytes("again"), lease).get().getKey();
@@ -101,7 +104,7 @@ class LockAndElectionTest {
     }
 
     @Test
-    void whoLosesHisLeaseIsToldAlsoWhileHeWaits() throws Exception {
+    void waiterFailsIfItsLeaseIsRevoked() throws Exception {
         locks.lock(bytes("lost"), lease()).get();
         long lease = lease();
         CompletableFuture<LockResponse> waiting = locks.lock(bytes("lost"), lease);
@@ -113,7 +116,7 @@ class LockAndElectionTest {
     }
 
     @Test
-    void whoGivesUpLeavesNothing() throws Exception {
+    void cancelledWaiterLeavesNoKey() throws Exception {
         ByteSequence held = locks.lock(bytes("given-up"), lease()).get().getKey();
         ManagedChannel channel = channel(server.port());
         Context.CancellableContext caller = Context.current().withCancellation();
@@ -129,7 +132,7 @@ class LockAndElectionTest {
     }
 
     @Test
-    void waitsEndWithTheServerAndCountAsItsStreams() throws Exception {
+    void waitersCountAsStreamsAndFailWhenServerStops() throws Exception {
         locks.lock(bytes("stopped"), lease()).get();
         EtcdServerConfig few = EtcdServerConfig.builder()
                 .listen("127.0.0.1", 0)
@@ -157,7 +160,7 @@ class LockAndElectionTest {
     }
 
     @Test
-    void aLeaderSaysWhatHeLikesUntilHeResigns() throws Exception {
+    void leaderCanProclaimUntilItResigns() throws Exception {
         LeaderKey leader =
                 elections.campaign(bytes("office"), lease(), bytes("one")).get().getLeader();
         CompletableFuture<?> next = elections.campaign(bytes("office"), lease(), bytes("two"));
@@ -174,7 +177,7 @@ class LockAndElectionTest {
     }
 
     @Test
-    void whoObservesHearsOfEveryLeaderHoweverShortHeLeads() throws Exception {
+    void observerSeesEveryShortLivedLeader() throws Exception {
         BlockingQueue<String> heard = new LinkedBlockingQueue<>();
         long lease = lease();
         LeaderKey before =
@@ -217,7 +220,7 @@ class LockAndElectionTest {
         };
     }
 
-    /** What a call ended with, where it was no answer. */
+    /** Captures the error with which a lock call ends. Acquiring the lock fails the test. */
     private static final class Answer implements StreamObserver<io.quorlite.etcd.proto.lock.LockResponse> {
         final CompletableFuture<Throwable> end = new CompletableFuture<>();
 

@@ -41,7 +41,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What only several members can show: one cluster of three, whose members lead in turn. */
+/**
+ * Tests the etcd calls that need several members. All tests share one three-member cluster, whose leader changes
+ * between them.
+ */
 @Timeout(120)
 @RealTime
 @Full
@@ -50,11 +53,11 @@ class MembersCallsTest {
     static final ClusterExtension cluster = ClusterExtension.ofThree();
 
     @TempDir
-    static Path folder; // of one more
+    static Path folder; // for the data of a fourth member
 
     private static final List<Served> members = new ArrayList<>();
 
-    /** A member and its clients' way to it. */
+    /** A member with its etcd server and a client channel to it. */
     private record Served(Datastore store, EtcdServer server, ManagedChannel channel) {
         long id() {
             return store.status().replication().memberId();
@@ -101,7 +104,7 @@ class MembersCallsTest {
     }
 
     @Test
-    void leadershipMovesToAVoterAndOnlyFromTheLeader() throws Exception {
+    void onlyLeaderTransfersLeadershipAndOnlyToVoter() throws Exception {
         Served leader = leader();
         Served next =
                 members.stream().filter(member -> member != leader).findFirst().orElseThrow();
@@ -123,7 +126,7 @@ class MembersCallsTest {
     }
 
     @Test
-    void anAlarmOfOneIsKnownToAll() throws Exception {
+    void alarmOfOneMemberIsVisibleOnAllMembers() throws Exception {
         Served full = members.get(0);
         AlarmRequest list = AlarmRequest.getDefaultInstance();
         AlarmMember alarm = AlarmMember.newBuilder()
@@ -148,9 +151,9 @@ class MembersCallsTest {
         }
     }
 
-    /** Added at a member that does not lead, promoted, and removed while it leads, by itself. */
+    /** The member is added through a follower, is promoted, becomes the leader, and then removes itself. */
     @Test
-    void whoWasAddedComesInWhenItRuns() throws Exception {
+    void addedMemberJoinsIsPromotedAndRemovesItself() throws Exception {
         Served leader = leader();
         Served other =
                 members.stream().filter(member -> member != leader).findFirst().orElseThrow();

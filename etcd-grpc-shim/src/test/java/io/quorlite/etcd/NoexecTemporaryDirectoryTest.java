@@ -22,7 +22,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Processes whose temporary directory is mounted {@code noexec}, as on hardened hosts. Needs root, to mount one. */
+/**
+ * Tests processes whose temporary directory is mounted {@code noexec}, as on hardened hosts. Mounting it requires root.
+ */
 @Timeout(120)
 @RealTime
 @Full
@@ -32,7 +34,10 @@ class NoexecTemporaryDirectoryTest {
 
     private Path temporary;
 
-    /** Opens a store in the first argument and serves it on a Unix socket; unpacks in the second, if there is one. */
+    /**
+     * A program that opens a store in the directory given by the first argument and serves it on a Unix socket. An
+     * optional second argument is the directory for native libraries.
+     */
     public static final class Program {
         private Program() {}
 
@@ -68,7 +73,7 @@ class NoexecTemporaryDirectoryTest {
     }
 
     @Test
-    void aStoreOpensAndUnixSocketsAreServed() throws Exception {
+    void opensStoreAndServesUnixSocket() throws Exception {
         Path data = directory.resolve("data");
 
         assertThat(program(data.toString())).contains("serves 1");
@@ -76,7 +81,7 @@ class NoexecTemporaryDirectoryTest {
     }
 
     @Test
-    void librariesGoWhereTheProgramSays() throws Exception {
+    void unpacksNativeLibrariesInConfiguredDirectory() throws Exception {
         Path data = directory.resolve("data");
         Path libraries = directory.resolve("libraries");
 
@@ -86,11 +91,11 @@ class NoexecTemporaryDirectoryTest {
     }
 
     /**
-     * As the node agent's launcher names its cache; where that allows no execution either, the store's own directory
-     * does.
+     * The node agent's launcher sets this property to its cache directory. If that is also noexec, the store's own
+     * directory is used.
      */
     @Test
-    void aPreferredDirectoryIsTakenWhereItAllowsExecution() throws Exception {
+    void usesPreferredDirectoryOnlyIfItAllowsExecution() throws Exception {
         Path data = directory.resolve("data");
         Path libraries = directory.resolve("libraries");
 
@@ -122,7 +127,7 @@ class NoexecTemporaryDirectoryTest {
         return run(command.toArray(String[]::new));
     }
 
-    /** What {@code command} says, on either output. */
+    /** Runs {@code command} and returns its combined stdout and stderr. */
     private String run(String... command) throws Exception {
         Path output = directory.resolve("output");
         Process process = new ProcessBuilder(command)

@@ -22,7 +22,7 @@ class PasswordsTest {
     }
 
     @Test
-    void keepsOfALongPasswordWhatCounts() throws Exception {
+    void usesOnlyFirst72BytesOfPassword() throws Exception {
         String counts = "p".repeat(72);
         String hash = passwords.hash(counts).get(30, TimeUnit.SECONDS);
 
@@ -36,7 +36,7 @@ class PasswordsTest {
     }
 
     @Test
-    void comparesNothingForWhoHasGivenUp() {
+    void skipsPasswordCheckForCancelledCall() {
         Context.CancellableContext call = Context.ROOT.withCancellation();
         call.cancel(null);
 
@@ -44,9 +44,9 @@ class PasswordsTest {
                 .hasMessageContaining("CANCELLED");
     }
 
-    /** In words after which clients try again: etcd's own would have them give up their watches. */
+    /** The status is UNAVAILABLE so that clients retry. etcd's own error would make them give up their watches. */
     @Test
-    void letsThousandsWaitAndTellsOthersToComeBack() {
+    void queuesPasswordChecksUpToLimitThenRejectsAsUnavailable() {
         passwords.stop();
         passwords = new Passwords(SLOW);
         byte[] password = Passwords.shown("p");
@@ -55,7 +55,8 @@ class PasswordsTest {
         }
 
         CompletableFuture<Boolean> last = passwords.isNobodys(password, Context.ROOT);
-        for (int i = 0; i < 1_000 && !last.isCompletedExceptionally(); i++) { // those at work do not wait
+        for (int i = 0; i < 1_000 && !last.isCompletedExceptionally(); i++) {
+            // running checks do not count against the queue
             last = passwords.isNobodys(password, Context.ROOT);
         }
 

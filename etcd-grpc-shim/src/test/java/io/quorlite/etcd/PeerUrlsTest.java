@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class PeerUrlsTest {
     @Test
-    void nameAnAddressWhateverTheScheme() {
+    void parsesAddressRegardlessOfScheme() {
         assertThat(PeerUrls.address(List.of("https://n2.example:2380"))).contains(new PeerAddress("n2.example", 2380));
         assertThat(PeerUrls.address(List.of("http://[fd00::2]:2380"))).contains(new PeerAddress("fd00::2", 2380));
         assertThat(PeerUrls.address(List.of("http://n2:1", "https://n2:1"))).contains(new PeerAddress("n2", 1));
@@ -18,7 +18,7 @@ class PeerUrlsTest {
     }
 
     @Test
-    void nameOneMember() {
+    void requiresExactlyOneDistinctAddress() {
         assertThat(PeerUrls.address(List.of())).isEmpty();
         assertThat(PeerUrls.address(List.of("http://n2:1", "http://n2:2"))).isEmpty();
     }
@@ -40,7 +40,7 @@ class PeerUrlsTest {
                 "http:n2",
                 "http://n 2:2380"
             })
-    void areNoneWhereEtcdSaysSo(String url) {
+    void rejectsInvalidPeerUrls(String url) {
         assertThat(PeerUrls.address(List.of(url))).isEmpty();
     }
 }

@@ -14,12 +14,12 @@ class ProbesTest {
     private final Probes probes = new Probes(source, "3.6.8", "3.6.0");
 
     @Test
-    void saysHealthyInEtcdsWords() {
+    void healthyResponseMatchesEtcd() {
         assertThat(get("/health")).isEqualTo(HttpReply.plain("{\"health\":\"true\",\"reason\":\"\"}"));
     }
 
     @Test
-    void saysWhyNotHealthy() {
+    void unhealthyResponseGivesReason() {
         source.leader = false;
         assertThat(get("/health"))
                 .isEqualTo(HttpReply.error(503, "{\"health\":\"false\",\"reason\":\"RAFT NO LEADER\"}"));
@@ -38,7 +38,7 @@ class ProbesTest {
     }
 
     @Test
-    void asksTheNodeAloneWhereSerializableIsEnough() {
+    void serializableProbesSucceedWithoutLeader() {
         source.leader = false;
         source.linearizableFailure = new DatastoreException(DatastoreException.Kind.NO_LEADER, "");
 
@@ -48,7 +48,7 @@ class ProbesTest {
     }
 
     @Test
-    void listsTheChecksWhereAskedTo() {
+    void listsChecksIfVerbose() {
         assertThat(get("/readyz")).isEqualTo(HttpReply.ok("ok\n"));
         assertThat(get("/readyz", Map.of("verbose", List.of("")))).isEqualTo(HttpReply.ok("""
                         [+]data_corruption ok
@@ -60,7 +60,7 @@ class ProbesTest {
     }
 
     @Test
-    void listsTheChecksWhereOneFails() {
+    void listsChecksIfOneFails() {
         source.linearizableFailure = new DatastoreException(DatastoreException.Kind.NO_LEADER, "");
 
         assertThat(get("/readyz")).isEqualTo(HttpReply.error(503, """
@@ -74,7 +74,7 @@ class ProbesTest {
     }
 
     @Test
-    void answersForOneCheck() {
+    void servesIndividualChecks() {
         source.learner = true;
         source.alarms = List.of("CORRUPT");
 
@@ -87,7 +87,7 @@ class ProbesTest {
     }
 
     @Test
-    void saysItsVersion() {
+    void reportsVersion() {
         assertThat(get("/version"))
                 .isEqualTo(
                         HttpReply.json("{\"etcdserver\":\"3.6.8\",\"etcdcluster\":\"3.6.0\",\"storage\":\"3.6.0\"}"));

@@ -38,9 +38,9 @@ class ProtoMapperTest {
     private final ProtoMapper mapper =
             new ProtoMapper(new NodeIdentity(11, -12, () -> 13), new UnreadAnswers(Long.MAX_VALUE));
 
-    /** A key or value is taken out of its message without a copy only where it has an array to itself. */
+    /** A key or value is taken from its message without copying only if it has its own backing array. */
     @Test
-    void fieldsThatShareAnArrayAreCopiedOut() {
+    void copiesFieldsThatShareBackingArray() {
         ByteString whole = ByteString.copyFromUtf8("0123456789".repeat(30));
 
         for (ByteString field : new ByteString[] {
@@ -56,7 +56,7 @@ class ProtoMapperTest {
     }
 
     @Test
-    void takesEveryOptionOfARange() {
+    void mapsAllRangeOptions() {
         RangeRequest request = RangeRequest.newBuilder()
                 .setKey(utf8("a"))
                 .setRangeEnd(utf8("b"))
@@ -88,7 +88,7 @@ class ProtoMapperTest {
     }
 
     @Test
-    void takesARangeEndOfOneZeroByteAsNoEnd() {
+    void mapsZeroByteRangeEndToUnboundedRange() {
         DeleteRangeRequest request = DeleteRangeRequest.newBuilder()
                 .setKey(utf8("a"))
                 .setRangeEnd(ByteString.copyFrom(new byte[] {0}))
@@ -100,7 +100,7 @@ class ProtoMapperTest {
     }
 
     @Test
-    void takesATransactionWithAllItsParts() {
+    void mapsAllPartsOfTransaction() {
         PutRequest put = PutRequest.newBuilder()
                 .setKey(utf8("p"))
                 .setValue(utf8("v"))
@@ -131,7 +131,7 @@ class ProtoMapperTest {
     }
 
     @Test
-    void comparesWithZeroWhereTheNumberOfAnotherTargetIsGiven() {
+    void comparesWithZeroIfOperandBelongsToAnotherTarget() {
         TxnRequest request = TxnRequest.newBuilder()
                 .addCompare(compare(CompareTarget.VERSION, CompareResult.EQUAL).setModRevision(4))
                 .build();
@@ -140,7 +140,7 @@ class ProtoMapperTest {
     }
 
     @Test
-    void keepsThePlaceOfAnOperationThatIsNone() {
+    void mapsEmptyOperationToInvalidPlaceholder() {
         TxnRequest request = TxnRequest.newBuilder()
                 .addSuccess(RequestOp.getDefaultInstance())
                 .build();
@@ -151,7 +151,7 @@ class ProtoMapperTest {
     }
 
     @Test
-    void refusesASortThatIsNone() {
+    void rejectsUnknownSortTarget() {
         RangeRequest request = RangeRequest.newBuilder()
                 .setKey(utf8("a"))
                 .setSortTargetValue(77)
@@ -162,7 +162,7 @@ class ProtoMapperTest {
     }
 
     @Test
-    void readsATransactionSerializablyOnlyIfAllItsRangesSaySo() {
+    void transactionIsSerializableOnlyIfAllItsRangesAre() {
         assertThat(ProtoMapper.txnLevel(TxnRequest.newBuilder()
                         .addSuccess(range(true))
                         .addFailure(range(true))
@@ -176,7 +176,7 @@ class ProtoMapperTest {
     }
 
     @Test
-    void takesAWatchOnTheEmptyKeyAsOneOnTheSmallest() {
+    void mapsWatchOnEmptyKeyToSmallestKey() {
         WatchCreateRequest request = WatchCreateRequest.newBuilder()
                 .setRangeEnd(ByteString.copyFrom(new byte[] {0}))
                 .setStartRevision(5)
@@ -219,7 +219,7 @@ class ProtoMapperTest {
     }
 
     @Test
-    void showsADeletionByKeyAndRevisionOnly() {
+    void deleteEventHasOnlyKeyAndModRevision() {
         Event event = ProtoMapper.event(new KeyEvent(KeyValue.tombstone(Bytes.utf8("k"), 9), 0, KV));
 
         assertThat(event.getType()).isEqualTo(Event.EventType.DELETE);

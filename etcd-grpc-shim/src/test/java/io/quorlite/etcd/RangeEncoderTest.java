@@ -25,7 +25,7 @@ class RangeEncoderTest {
     private final ReplyChunks chunks = new ReplyChunks(new UnreadAnswers(Long.MAX_VALUE));
 
     @Test
-    void encodesNothingFoundAsProtobufDoes() throws IOException {
+    void encodesEmptyResultAsProtobufDoes() throws IOException {
         assertEncoded(List.of(), 0, false);
     }
 
@@ -43,7 +43,7 @@ class RangeEncoderTest {
     }
 
     @Test
-    void encodesValuesAroundTheSizesOfChunksAsProtobufDoes() throws IOException {
+    void encodesValuesNearChunkSizesAsProtobufDoes() throws IOException {
         Random random = new Random(42);
         List<KeyValue> rows = IntStream.of(0, 1, 100, 127, 128, 4_000, 4_096, 5_000, 70_000, 300_000, 1_500_000, 3)
                 .mapToObj(size -> {
@@ -66,7 +66,7 @@ class RangeEncoderTest {
     }
 
     @Test
-    void aReplyThatIsNotWrittenKeepsItsChunksToItself() throws IOException {
+    void reusesChunksOnlyAfterReplyIsWritten() throws IOException {
         List<KeyValue> rows = values(8, (byte) 'a');
         EncodedReply written = encode(rows, 8, false);
         EncodedReply waiting = encode(rows, 8, false);
@@ -101,7 +101,7 @@ class RangeEncoderTest {
         RangeResponse expected = expected(rows, count, more);
         assertThat(drained(reply)).isEqualTo(expected.toByteArray());
         assertThat(reply.sizeBytes()).isEqualTo(expected.getSerializedSize());
-        EncodedReply again = encode(rows, count, more); // in the same chunks
+        EncodedReply again = encode(rows, count, more); // reuses the chunks
         assertThat(EncodedReplyMarshaller.INSTANCE.stream(again).readAllBytes()).isEqualTo(expected.toByteArray());
     }
 

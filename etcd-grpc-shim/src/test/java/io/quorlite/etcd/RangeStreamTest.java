@@ -85,7 +85,7 @@ class RangeStreamTest {
     }
 
     @Test
-    void allPartsTogetherAreTheReplyToARange() {
+    void mergedPartsEqualUnaryRangeResponse() {
         RangeResponse past = kv().range(all().setLimit(1).build());
         for (RangeRequest request : List.of(
                 all().build(),
@@ -115,9 +115,9 @@ class RangeStreamTest {
         assertThat(ImmutableList.copyOf(kv().rangeStream(all().build()))).hasSize(3);
     }
 
-    /** What is not read is neither in memory nor of another revision. */
+    /** Unread parts must not be buffered in memory, and must still come from the original revision. */
     @Test
-    void aClientGetsOneRevisionHoweverLongItTakes() throws Exception {
+    void slowClientReadsAllPartsAtOneRevision() throws Exception {
         RangeResponse before = kv().range(all().build());
         Iterator<RangeStreamResponse> parts = kv().rangeStream(all().build());
         RangeResponse.Builder read =
@@ -131,7 +131,7 @@ class RangeStreamTest {
     }
 
     @Test
-    void refusesAsEtcdDoes() {
+    void rejectsInvalidRequestsLikeEtcd() {
         assertThatThrownBy(() ->
                         kv().rangeStream(RangeRequest.getDefaultInstance()).next())
                 .hasMessage("INVALID_ARGUMENT: etcdserver: key is not provided");

@@ -31,12 +31,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What clients send beside their requests, as an API server passes on the baggage of a trace. */
+/** Tests the limits on gRPC request metadata, such as the trace baggage that a Kubernetes API server forwards. */
 @Timeout(120)
 @RealTime
 class RequestMetadataTest {
     private static final int MEMORY_BYTES = 5 << 20;
-    private static final int FRAMES = 60; // of 16 KiB
+    private static final int FRAMES = 60; // of 16 KiB each
     private static final Metadata.Key<String> BAGGAGE = Metadata.Key.of("baggage", Metadata.ASCII_STRING_MARSHALLER);
 
     @TempDir
@@ -81,14 +81,14 @@ class RequestMetadataTest {
     }
 
     @Test
-    void farMoreThanATraceHasIsTaken() throws Exception {
+    void acceptsMetadataUpToLimit() throws Exception {
         assertThat(put(9 << 10)).isEqualTo(2);
         assertThat(put((1 << 20) - 1024)).isEqualTo(3);
-        awaitUnread(0); // a client has its answer before the server has counted that
+        awaitUnread(0); // the server may update its counter after the client has the response
     }
 
     @Test
-    void moreIsRefusedInWords() {
+    void rejectsOversizedMetadataWithClearError() {
         assertThat(put(1)).isEqualTo(2);
 
         assertThatThrownBy(() -> put(1 << 20))
@@ -99,16 +99,16 @@ class RequestMetadataTest {
         assertThat(put(1)).isEqualTo(3);
     }
 
-    /** Begins a request's metadata, and goes on without an end until the server has enough of it. */
+    /** Sends request headers that never end, until the server closes the connection. */
     @Test
-    void whatNeverEndsTakesNoMoreThanAnswersMay() throws Exception {
+    void unfinishedHeadersCountAgainstResponseMemoryLimit() throws Exception {
         byte[] frame = new byte[9 + (16 << 10)];
         try (Socket one = open();
                 Socket other = open();
                 Socket last = open()) {
             int sent = 0;
             for (Socket socket : new Socket[] {one, other}) {
-                for (int i = 0; i < FRAMES; i++) { // which count twice
+                for (int i = 0; i < FRAMES; i++) { // each frame is charged at twice its size
                     socket.getOutputStream().write(continuation(frame));
                     sent += 2 * (16 << 10);
                 }
@@ -130,18 +130,21 @@ class RequestMetadataTest {
         assertThat(server.unreadBytes()).isEqualTo(bytes);
     }
 
-    /** A connection that has begun a request. */
+    /** Opens an HTTP/2 connection and starts a request whose headers are unfinished. */
     private Socket open() throws Exception {
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.port());
         socket.setSoTimeout(60_000);
         OutputStream out = socket.getOutputStream();
         out.write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
-        out.write(new byte[] {0, 0, 0, 4, 0, 0, 0, 0, 0}); // SETTINGS, none
+        out.write(new byte[] {0, 0, 0, 4, 0, 0, 0, 0, 0}); // an empty SETTINGS frame
         out.write(new byte[] {0, 0, 1, 1, 0, 0, 0, 0, 1, (byte) 0x82}); // HEADERS of stream 1: ":method: GET"
         return socket;
     }
 
-    /** Sends as much as the others, and waits for the end. */
+    /**
+     * Sends as many CONTINUATION frames as the other connections, and returns whether the server closes this
+     * connection.
+     */
     private static boolean isClosedOver(Socket socket, byte[] frame) throws IOException {
         try {
             for (int i = 0; i < FRAMES; i++) {

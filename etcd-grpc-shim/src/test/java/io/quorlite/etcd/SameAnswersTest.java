@@ -44,7 +44,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Requests with an edge to them, in one order, to this server and to etcd: every answer and every refusal is the same.
+ * Sends the same sequence of edge-case requests to this server and to etcd, and checks that all responses and errors
+ * are equal.
  */
 @RealTime
 @SafetyVerdict
@@ -54,7 +55,7 @@ class SameAnswersTest {
     Path directory;
 
     @Test
-    void answersAndRefusesAsEtcdDoes() throws Exception {
+    void responsesAndErrorsMatchEtcd() throws Exception {
         Optional<Path> binary = RealEtcd.programs();
         assumeTrue(binary.isPresent(), "etcd is not installed; .ci/install-etcd unpacks it");
         List<String> ours;
@@ -195,7 +196,7 @@ class SameAnswersTest {
         to.watch("cancel_request { watch_id: 0 }", 1);
         to.delete("key: 'w'");
         to.watched(1);
-        // last, because a stream of etcd's that had a compacted watch tells no progress any more
+        // This comes last, because etcd sends no more progress notifications on a stream that had a compacted watch.
         to.watch("create_request { key: 'w' start_revision: 1 }", 2);
     }
 
@@ -213,7 +214,9 @@ class SameAnswersTest {
         return request.toString();
     }
 
-    /** Sends requests one by one and writes down what comes back, without what two clusters cannot have in common. */
+    /**
+     * Sends requests one at a time and records the responses, without the fields that always differ between clusters.
+     */
     private static final class Conversation {
         final List<String> answers = new ArrayList<>();
         private final Channel channel;
@@ -236,7 +239,7 @@ class SameAnswersTest {
             });
         }
 
-        /** Sends a request on the one stream of watches, and writes down the next {@code responses} on it. */
+        /** Sends a request on the shared watch stream and records the next {@code responses} responses. */
         void watch(String request, int responses) throws Exception {
             WatchRequest.Builder message = WatchRequest.newBuilder();
             TextFormat.merge(request, message);
@@ -288,7 +291,7 @@ class SameAnswersTest {
         void timeToLive(String request) throws Exception {
             ask(request, LeaseTimeToLiveRequest.newBuilder(), r -> {
                 var answer = lease().leaseTimeToLive(r.build());
-                // how much of it is left depends on when it is asked
+                // The remaining TTL depends on timing, so normalize it.
                 return answer.getTTL() > 0 ? answer.toBuilder().setTTL(1).build() : answer;
             });
         }
@@ -300,7 +303,7 @@ class SameAnswersTest {
                 answer.getLeasesList().stream()
                         .sorted(java.util.Comparator.comparingLong(l -> l.getID()))
                         .forEach(sorted::addLeases);
-                return sorted.build(); // etcd lists them by the order of their ends
+                return sorted.build(); // etcd lists leases in expiry order
             });
         }
 

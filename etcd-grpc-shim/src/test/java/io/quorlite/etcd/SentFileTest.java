@@ -32,7 +32,7 @@ class SentFileTest {
     }
 
     @Test
-    void whoTakesNothingLosesIt() {
+    void abortsTransferIfClientReadsNothing() {
         client.ready = false;
 
         send(Duration.ofMillis(1));
@@ -42,9 +42,9 @@ class SentFileTest {
         assertThat(file.isOpen()).isFalse();
     }
 
-    /** The store takes the room back from who is too slow. */
+    /** The store closes the file to reclaim disk space if the client is too slow. */
     @Test
-    void aFileThatIsClosedMeanwhileIsNoEndOfIt() {
+    void fileClosedDuringTransferFailsCallInsteadOfCompletingIt() {
         client.onFirst = file;
 
         send(Duration.ofMinutes(1));
@@ -54,7 +54,7 @@ class SentFileTest {
     }
 
     @Test
-    void aStopIsTold() {
+    void interruptFailsCallAsUnavailable() {
         Thread.currentThread().interrupt();
 
         send(Duration.ofMinutes(1));
@@ -68,7 +68,7 @@ class SentFileTest {
         new SentFile<ByteString>(client, (part, remaining) -> part, patience).send(() -> file);
     }
 
-    /** Takes all at once, or nothing. */
+    /** A client that accepts either all messages immediately or none. */
     private static final class Client extends ServerCallStreamObserver<ByteString> {
         boolean ready = true;
         long received;

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Programs elsewhere work with an SQL database through any member, and go on when the leader is killed. */
+/** Tests that remote JDBC clients can use an SQL database through any member and continue after the leader fails. */
 @Full
 @Timeout(180)
 @RealTime
@@ -43,10 +43,13 @@ class ServedDatabasesTest {
     private final Set<String> notKept = ConcurrentHashMap.newKeySet();
     private volatile boolean over;
 
-    /** A leader that is cut off is left for the others, and what was under way to it arrives in the end. */
+    /**
+     * If the leader is partitioned instead of killed, clients move to other members, and messages in flight to it
+     * arrive after the partition heals.
+     */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void whatClientsAreToldIsTrue(boolean killed) throws Exception {
+    void reportedCommitOutcomesAreAccurateAcrossLeaderFailure(boolean killed) throws Exception {
         Map<TestMember, EtcdServer> servers = new HashMap<>();
         try (TestCluster cluster = TestCluster.startThree()) {
             for (TestMember member : cluster.members()) {
@@ -102,7 +105,7 @@ class ServedDatabasesTest {
         assertThat(kept).hasSizeGreaterThanOrEqualTo(count);
     }
 
-    /** Each begins with another host. */
+    /** Connects with the host list rotated by {@code first}, so that clients start at different members. */
     private static Connection connect(List<String> hosts, int first) throws SQLException {
         List<String> order = new ArrayList<>(hosts);
         java.util.Collections.rotate(order, first);
@@ -130,7 +133,7 @@ class ServedDatabasesTest {
         return null;
     }
 
-    /** As a pool does it. */
+    /** Returns {@code connection} if it is still valid, and otherwise a new connection, as a connection pool would. */
     private static Connection usable(Connection connection, List<String> hosts, int client) throws SQLException {
         try {
             connection.rollback();
@@ -139,7 +142,7 @@ class ServedDatabasesTest {
                 return connection;
             }
         } catch (SQLException e) {
-            // it is broken
+            // The connection is broken; replace it below.
         }
         connection.close();
         return connect(hosts, client);

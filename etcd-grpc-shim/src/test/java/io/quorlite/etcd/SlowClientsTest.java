@@ -46,7 +46,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Clients that do not read what they asked for, and how little of it the server keeps for them. */
+/** Tests the limits on the memory that the server holds for clients that do not read their responses. */
 @Timeout(120)
 @Full
 @RealTime
@@ -131,7 +131,7 @@ class SlowClientsTest {
         }
     }
 
-    /** Asks for all keys and reads nothing before {@link #read}. */
+    /** A range call for all keys that does not read its response until {@link #read} is called. */
     private static final class UnreadList extends ClientCall.Listener<RangeResponse> {
         final CompletableFuture<Status> end = new CompletableFuture<>();
         private final ClientCall<RangeRequest, RangeResponse> call;
@@ -156,7 +156,7 @@ class SlowClientsTest {
     }
 
     @Test
-    void unreadListsHaveABoundBeyondWhichNewOnesAreRefusedAndTheSlowestClientGoes() throws Exception {
+    void responseMemoryLimitRejectsNewRangesAndDisconnectsSlowestClient() throws Exception {
         ManagedChannel slow = channel();
         List<UnreadList> lists = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
@@ -164,7 +164,7 @@ class SlowClientsTest {
         }
         await("some are refused", () -> lists.stream().anyMatch(list -> list.end.isDone()));
         assertThat(server.unreadBytes()).isLessThanOrEqualTo(ANSWER_BYTES_MAX + LIST_BYTES);
-        put("x"); // others write and read meanwhile
+        put("x"); // other clients can still write and read
         assertThat(other.range(RangeRequest.newBuilder()
                                 .setKey(ByteString.copyFromUtf8("x"))
                                 .build())
@@ -191,11 +191,11 @@ class SlowClientsTest {
     }
 
     /**
-     * As above, with JSON over HTTP. A connection has one answer at a time, so there are more of them, each with more than
-     * the system keeps for it.
+     * An HTTP connection has only one response at a time, so this test uses several connections. Each response is
+     * larger than the kernel's socket buffers.
      */
     @Test
-    void unreadAnswersOverHttpHaveTheSameBound() throws Exception {
+    void responseMemoryLimitAppliesToJsonOverHttp() throws Exception {
         String list = "{\"request_range\":{\"key\":\"aw==\",\"range_end\":\"bA==\"}}";
         String txn = "{\"success\":[" + list + "," + list + "," + list + "]}";
         byte[] request = ("POST /v3/kv/txn HTTP/1.1\r\nHost: x\r\nContent-Length: " + txn.length() + "\r\n\r\n" + txn)
@@ -210,14 +210,14 @@ class SlowClientsTest {
                 clients.add(client);
             }
             await("answers wait for their clients", () -> server.unreadBytes() >= 3L * LIST_BYTES);
-            // The last answer that found room has three lists, which base64 makes a third longer, and a little beside
-            // the values.
+            // The last admitted response may exceed the limit by three lists, plus a third for base64 and some
+            // overhead.
             assertThat(server.unreadBytes()).isLessThanOrEqualTo(ANSWER_BYTES_MAX + 5L * LIST_BYTES);
             await("clients are let go until others find room", () -> {
                 try {
                     return other.range(all()).getKvsCount() == KEYS;
                 } catch (StatusRuntimeException refused) {
-                    return false; // those who came late took the room of the first
+                    return false; // later clients have taken the freed memory
                 }
             });
         } finally {
@@ -228,9 +228,9 @@ class SlowClientsTest {
         await("all memory is free", () -> server.unreadBytes() == 0);
     }
 
-    /** In the time after which the other one goes it has not read any of its lists to the end. */
+    /** The slow client has not finished reading any of its responses by the time the stalled client is disconnected. */
     @Test
-    void aClientThatReadsSlowlyKeepsItsConnectionWhereOneThatReadsNothingLosesIt() throws Exception {
+    void disconnectsStalledClientButNotSlowOne() throws Exception {
         try (SlowLink link = new SlowLink(server.port())) {
             ManagedChannel slow = channel(link.port());
             List<UnreadList> read = new ArrayList<>();
@@ -253,7 +253,7 @@ class SlowClientsTest {
     }
 
     @Test
-    void aTransactionThatReadsIsRefusedAsAListIs() throws Exception {
+    void responseMemoryLimitAppliesToReadOnlyTransactions() throws Exception {
         TxnRequest.Builder txn = TxnRequest.newBuilder();
         for (int i = 0; i < 6; i++) {
             txn.addSuccess(RequestOp.newBuilder().setRequestRange(all()));
@@ -266,7 +266,7 @@ class SlowClientsTest {
         await("all answers were taken", () -> server.unreadBytes() == 0);
     }
 
-    /** A watch from the beginning whose client reads one response after the other when it is told to. */
+    /** A watch on all test keys whose client reads responses only when the test requests them. */
     private static final class SlowWatch implements ClientResponseObserver<WatchRequest, WatchResponse> {
         final BlockingQueue<WatchResponse> responses = new LinkedBlockingQueue<>();
         final CompletableFuture<Status> end = new CompletableFuture<>();
@@ -308,7 +308,7 @@ class SlowClientsTest {
 
     @Test
     @SafetyVerdict
-    void stalledWatchesHaveABoundBeyondWhichTheyEndAndMissNothing() throws Exception {
+    void stalledWatchesAreLimitedInMemoryAndEndWithoutGaps() throws Exception {
         List<SlowWatch> stalled = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
             stalled.add(new SlowWatch(channel(), 2));
@@ -324,7 +324,8 @@ class SlowClientsTest {
             watch.requests.request(Integer.MAX_VALUE);
         }
         for (SlowWatch watch : stalled) {
-            // All events, or all up to some and a word that has the client go on behind them.
+            // Expect either all events, or a prefix of them and an UNAVAILABLE status, after which the client can
+            // resume.
             List<Long> heard = new ArrayList<>();
             await("all events or an end", () -> {
                 WatchResponse response = watch.responses.poll();
@@ -360,7 +361,7 @@ class SlowClientsTest {
     }
 
     @Test
-    void openStreamsHaveABound() throws Exception {
+    void limitsNumberOfOpenStreams() throws Exception {
         ManagedChannel channel = channel();
         List<SlowWatch> watches = new ArrayList<>();
         for (int i = 0; i < STREAMS_MAX; i++) {

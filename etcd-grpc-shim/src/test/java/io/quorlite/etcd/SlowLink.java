@@ -8,7 +8,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.concurrent.TimeUnit;
 
-/** A way to a server of this host that brings one client its answers slowly, but steadily, until {@link #hurry}. */
+/** A loopback proxy for one client that forwards responses slowly but steadily, until {@link #hurry} is called. */
 final class SlowLink implements AutoCloseable {
     private static final int SLICE_BYTES = 8 << 10;
     private static final long SLICE_MILLIS = 100;
@@ -45,7 +45,7 @@ final class SlowLink implements AutoCloseable {
                 try {
                     client.getInputStream().transferTo(upstream.getOutputStream());
                 } catch (IOException ended) {
-                    // the other direction ends with it
+                    // The other direction ends with the same connection.
                 }
             });
             InputStream answers = upstream.getInputStream();
@@ -58,7 +58,7 @@ final class SlowLink implements AutoCloseable {
                 }
             }
         } catch (IOException | InterruptedException ended) {
-            // the client sees its connection end
+            // The client sees its connection close.
         }
     }
 

@@ -29,11 +29,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The call behind {@code etcdctl snapshot save}. */
+/** Tests the Snapshot RPC, which {@code etcdctl snapshot save} uses. */
 @Timeout(120)
 @RealTime
 class SnapshotCallTest {
-    /** More than gRPC takes for a client that reads nothing. */
+    /** Enough 1 MiB values to exceed what gRPC buffers for a client that does not read. */
     private static final int VALUES = 12;
 
     private static final int VALUE_BYTES = 1 << 20;
@@ -68,7 +68,7 @@ class SnapshotCallTest {
     }
 
     @Test
-    void itEndsWithItsHashAndSaysWhatIsStillToCome() throws Exception {
+    void snapshotEndsWithHashAndReportsRemainingBytes() throws Exception {
         ByteArrayOutputStream file = new ByteArrayOutputStream();
         long remaining = -1;
         for (Iterator<SnapshotResponse> parts = snapshot(); parts.hasNext(); ) {
@@ -88,10 +88,10 @@ class SnapshotCallTest {
                 .isEqualTo(Arrays.copyOfRange(content, length, content.length));
     }
 
-    /** Two that read nothing hold what there is room for; the room comes back when they go. */
+    /** Two clients that stop reading occupy all snapshot slots. Cancelling their calls frees the slots. */
     @Test
     @Full
-    void aClientThatGoesAwayEndsItsSnapshot() throws Exception {
+    void cancellingCallReleasesItsSnapshot() throws Exception {
         Context.CancellableContext first = Context.current().withCancellation();
         Context.CancellableContext second = Context.current().withCancellation();
         assertThat(first.call(this::snapshot).next().getRemainingBytes()).isPositive();
@@ -112,7 +112,7 @@ class SnapshotCallTest {
         return MaintenanceGrpc.newBlockingStub(channel).snapshot(SnapshotRequest.getDefaultInstance());
     }
 
-    /** The server hears of the clients' end a moment later. */
+    /** Retries until a snapshot succeeds, because the server notices cancellations asynchronously. */
     private void awaitSnapshot() throws InterruptedException {
         long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
         while (true) {

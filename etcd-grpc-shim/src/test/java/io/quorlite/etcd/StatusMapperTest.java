@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class StatusMapperTest {
-    /** etcd's codes and messages as its clients know them. */
+    /** The exact status codes and messages that etcd clients match on. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             COMPACTED           | OUT_OF_RANGE        | etcdserver: mvcc: required revision has been compacted
@@ -42,14 +42,14 @@ class StatusMapperTest {
             CORRUPT             | DATA_LOSS           | etcdserver: corrupt cluster
             LEARNER             | FAILED_PRECONDITION | etcdserver: rpc not supported for learner
             """)
-    void saysWhatEtcdSays(Kind kind, Status.Code code, String message) {
+    void mapsDatastoreErrorsToEtcdStatuses(Kind kind, Status.Code code, String message) {
         Status status = StatusMapper.of(new CompletionException(new DatastoreException(kind, "for the log only")));
 
         assertThat(status.getCode()).isEqualTo(code);
         assertThat(status.getDescription()).isEqualTo(message);
     }
 
-    /** The same of users and roles. */
+    /** The exact status codes and messages that etcd uses for authentication errors. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             AUTH_NOT_ENABLED       | FAILED_PRECONDITION | authentication is not enabled
@@ -71,7 +71,7 @@ class StatusMapperTest {
             REQUEST_TOO_LARGE      | INVALID_ARGUMENT    | request is too large
             NOT_FINALIZED          | FAILED_PRECONDITION | not capable: for the log only
             """)
-    void saysOfUsersWhatEtcdSays(AuthException.Kind kind, Status.Code code, String message) {
+    void mapsAuthErrorsToEtcdStatuses(AuthException.Kind kind, Status.Code code, String message) {
         Status status = StatusMapper.of(new CompletionException(new AuthException(kind, "for the log only")));
 
         assertThat(status.getCode()).isEqualTo(code);
@@ -80,25 +80,25 @@ class StatusMapperTest {
 
     @ParameterizedTest
     @EnumSource(Kind.class)
-    void knowsEveryKind(Kind kind) {
+    void mapsEveryDatastoreExceptionKind(Kind kind) {
         assertThat(StatusMapper.of(kind).getDescription()).startsWith("etcdserver: ");
     }
 
     @ParameterizedTest
     @EnumSource(MvccException.Kind.class)
-    void knowsTheKeySpacesRefusalsByTheSameNames(MvccException.Kind kind) {
+    void mapsEveryMvccExceptionKind(MvccException.Kind kind) {
         assertThatCode(() -> StatusMapper.of(new MvccException(kind, ""))).doesNotThrowAnyException();
     }
 
     @ParameterizedTest
     @EnumSource(InvalidRequestException.Kind.class)
-    void knowsTheShapesRefusedByTheSameNames(InvalidRequestException.Kind kind) {
+    void mapsEveryInvalidRequestKindToInvalidArgument(InvalidRequestException.Kind kind) {
         assertThat(StatusMapper.of(new InvalidRequestException(kind, "")).getCode())
                 .isEqualTo(Status.Code.INVALID_ARGUMENT);
     }
 
     @Test
-    void givesWhatEtcdDoesNotKnowAsUnknownWithItsText() {
+    void mapsOtherExceptionsToUnknownWithTheirMessage() {
         Status status = StatusMapper.of(new IllegalStateException("broken"));
 
         assertThat(status.getCode()).isEqualTo(Status.Code.UNKNOWN);

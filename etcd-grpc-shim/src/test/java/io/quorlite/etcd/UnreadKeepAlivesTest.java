@@ -18,12 +18,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A client that renews its lease and reads no answer is asked for no more requests until it does. */
+/**
+ * Tests backpressure on keep-alive streams: the server reads no more requests while the client is not reading its
+ * responses.
+ */
 @Timeout(60)
 class UnreadKeepAlivesTest {
     private static final long LEASE = 7;
 
-    /** A stream as gRPC has it, whose client takes answers or does not. */
+    /** A fake gRPC stream whose readiness the test controls. */
     private static final class Client extends ServerCallStreamObserver<LeaseKeepAliveResponse> {
         final BlockingQueue<LeaseKeepAliveResponse> answers = new LinkedBlockingQueue<>();
         final AtomicInteger asked = new AtomicInteger();
@@ -80,7 +83,7 @@ class UnreadKeepAlivesTest {
     }
 
     @Test
-    void requestsAreReadAsFastAsAnswersAre(@TempDir Path directory) throws Exception {
+    void readsNextRequestOnlyWhenClientAcceptsResponses(@TempDir Path directory) throws Exception {
         try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(directory))) {
             store.grantLease(LEASE, 600).get(30, TimeUnit.SECONDS);
             LeaseService service = new LeaseService(
@@ -98,7 +101,7 @@ class UnreadKeepAlivesTest {
                     LeaseKeepAliveRequest.newBuilder().setID(LEASE).build();
             requests.onNext(third);
             assertThat(client.answers.poll(30, TimeUnit.SECONDS)).isNotNull();
-            synchronized (requests) { // whoever answers holds this lock until it has asked for the next, or has not
+            synchronized (requests) { // the responding thread holds this lock until it has decided whether to read on
                 assertThat(client.asked).as("requests asked for").hasValue(3);
             }
             client.onReady.run();
@@ -108,7 +111,7 @@ class UnreadKeepAlivesTest {
         }
     }
 
-    /** Renews, and waits until the next request is asked for. */
+    /** Sends a keep-alive and waits until the server requests the next message. */
     private static void renew(StreamObserver<LeaseKeepAliveRequest> requests, Client client) throws Exception {
         int asked = client.asked.get();
         requests.onNext(LeaseKeepAliveRequest.newBuilder().setID(LEASE).build());

@@ -73,7 +73,7 @@ class WatchEncoderTest {
     }
 
     @Test
-    void splitsOnlyWhereFragmentsWereAskedFor() {
+    void fragmentsOnlyIfRequested() {
         WatchMessage.Events message = new WatchMessage.Events(2, 9, false, events(10, 1_000));
 
         assertThat(encoder.encode(message, false)).hasSize(1);
@@ -97,7 +97,7 @@ class WatchEncoderTest {
     }
 
     @Test
-    void sendsManyRevisionsInSeveralResponsesAndEachInOne() throws IOException {
+    void splitsLargeBatchOnlyBetweenRevisions() throws IOException {
         List<WatchEvent> events = new ArrayList<>();
         for (int revision = 1; revision <= 9; revision++) {
             for (int sub = 0; sub < 2; sub++) {
@@ -130,7 +130,7 @@ class WatchEncoderTest {
     }
 
     @Test
-    void sendsAnEventLargerThanTheLimitByItself() throws IOException {
+    void sendsOversizedEventInItsOwnFragment() throws IOException {
         List<WatchEvent> events = List.of(event(1, 10), event(2, 9_000), event(3, 10));
 
         List<EncodedReply> frames = encoder.encode(new WatchMessage.Events(2, 9, false, events), true);
@@ -140,7 +140,7 @@ class WatchEncoderTest {
     }
 
     @Test
-    void readsTheSameInAnyPortion() throws IOException {
+    void smallReadsReturnSameBytesAsDrain() throws IOException {
         EncodedReply frame = only(encoder.encode(new WatchMessage.Events(2, 9, false, events(3, 50)), false));
         byte[] drained = bytes(frame);
 

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Queue;
 import org.junit.jupiter.api.Test;
 
-/** The queue with a client and an event loop that the test plays. */
+/** Tests the watch queue with a fake client and a manually driven event loop. */
 class WatchQueueTest {
     private final Queue<Runnable> loop = new ArrayDeque<>();
     private final List<EncodedReply> sent = new ArrayList<>();
@@ -19,7 +19,7 @@ class WatchQueueTest {
             loop::add, () -> clientReady, sent::add, () -> roomSignals++, 100, new WatchMemory(1_000, () -> {}));
 
     @Test
-    void sendsInOrderOnTheLoopOnly() {
+    void sendsInOrderAndOnlyOnEventLoop() {
         clientReady = true;
         EncodedReply first = frame(10);
         EncodedReply second = frame(200);
@@ -41,7 +41,7 @@ class WatchQueueTest {
     }
 
     @Test
-    void hasNoRoomWhileTheClientDoesNotTakeWhatIsQueued() {
+    void staysFullUntilClientAcceptsQueuedMessages() {
         queue.offer(List.of(frame(60)));
         runLoop();
         assertThat(queue.hasRoom()).isTrue();
@@ -60,7 +60,7 @@ class WatchQueueTest {
     }
 
     @Test
-    void signalsRoomToNobodyWhoDidNotFindItFull() {
+    void signalsCapacityOnlyAfterCallerFoundItFull() {
         clientReady = true;
 
         queue.offer(List.of(frame(150)));
@@ -83,10 +83,11 @@ class WatchQueueTest {
     }
 
     /**
-     * It wakes the other queues, which take their own locks; two that end at once would wait for each other for ever.
+     * Releasing memory wakes other queues, which take their own locks. Two queues that close at the same time would
+     * deadlock.
      */
     @Test
-    void holdsNoLockWhileItGivesMemoryBack() {
+    void holdsNoLockWhileReleasingMemory() {
         List<Boolean> held = new ArrayList<>();
         EncodedReply.Lender lender = parts -> held.add(Thread.holdsLock(queue));
         EncodedReply waiting = frame(10);

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Streams of watches over a real connection; the store behind them is played by the test. */
+/** Tests watch streams over a real connection, with a fake store that the test controls. */
 @RealTime
 @SafetyVerdict
 class WatchServiceTest {
@@ -78,7 +78,7 @@ class WatchServiceTest {
     }
 
     @Test
-    void passesRequestsOnAndMessagesBackInOrder() throws InterruptedException {
+    void forwardsRequestsAndResponsesInOrder() throws InterruptedException {
         Client client = new Client();
         client.listen();
         client.create(false);
@@ -102,7 +102,7 @@ class WatchServiceTest {
     }
 
     @Test
-    void splitsTheEventsOfTheWatchThatAskedForFragmentsOnly() throws InterruptedException {
+    void fragmentsEventsOnlyForWatchThatRequestedIt() throws InterruptedException {
         Client client = new Client();
         client.listen();
         client.create(false);
@@ -122,7 +122,7 @@ class WatchServiceTest {
     }
 
     @Test
-    void saysWhenASlowClientsQueueIsFullAndWhenItHasRoomAgain() throws InterruptedException {
+    void signalsBackpressureWhileSlowClientsQueueIsFull() throws InterruptedException {
         Client client = new Client();
         client.create(false);
         FakeWatchStream stream = stream();
@@ -144,7 +144,7 @@ class WatchServiceTest {
     }
 
     @Test
-    void takesControlMessagesThoughTheQueueIsFull() throws InterruptedException {
+    void acceptsControlMessagesWhileQueueIsFull() throws InterruptedException {
         Client client = new Client();
         client.create(false);
         FakeWatchStream stream = stream();
@@ -165,7 +165,7 @@ class WatchServiceTest {
     }
 
     @Test
-    void endsTheWatchesWithTheirClient() throws InterruptedException {
+    void closesWatchesWhenClientCancels() throws InterruptedException {
         Client client = new Client();
         client.listen();
         client.create(false);
@@ -175,11 +175,11 @@ class WatchServiceTest {
         client.requests.cancel("gone", null);
 
         assertThat(stream.closed.await(60, TimeUnit.SECONDS)).isTrue();
-        stream.sink.deliver(events(0, 10, 1)); // comes too late and is dropped
+        stream.sink.deliver(events(0, 10, 1)); // arrives after the close and is dropped
     }
 
     @Test
-    void tellsTheClientWhenTheStoreFails() throws InterruptedException {
+    void endsStreamAsUnavailableWhenStoreFails() throws InterruptedException {
         Client client = new Client();
         client.listen();
         client.create(false);
@@ -193,7 +193,7 @@ class WatchServiceTest {
     }
 
     @Test
-    void tellsTheClientWhenTheServerStops() throws InterruptedException {
+    void endsStreamWhenServerStops() throws InterruptedException {
         Client client = new Client();
         client.listen();
         client.create(false);
@@ -205,7 +205,7 @@ class WatchServiceTest {
     }
 
     @Test
-    void servesAStreamThatWantsALeaderWhileOneIsElected() throws InterruptedException {
+    void servesRequireLeaderStreamDuringElection() throws InterruptedException {
         source.leader = false;
         server.electionTimeoutPassed();
         server.electionTimeoutPassed();
@@ -222,7 +222,7 @@ class WatchServiceTest {
     }
 
     @Test
-    void refusesAStreamThatWantsALeaderWhereNoneIsFound() throws InterruptedException {
+    void rejectsRequireLeaderStreamWithoutLeader() throws InterruptedException {
         source.leader = false;
         for (int i = 0; i < 3; i++) {
             server.electionTimeoutPassed();
@@ -232,7 +232,7 @@ class WatchServiceTest {
 
         assertThat(refused.end().getDescription()).isEqualTo("etcdserver: no leader");
 
-        source.leader = true; // and is believed at once
+        source.leader = true; // takes effect immediately
         Client served = new Client(true);
         served.listen();
         served.create(false);
@@ -240,7 +240,7 @@ class WatchServiceTest {
     }
 
     @Test
-    void endsAStreamThatWantsALeaderAfterThreeElectionTimeoutsWithoutOne() throws InterruptedException {
+    void endsRequireLeaderStreamAfterThreeElectionTimeoutsWithoutLeader() throws InterruptedException {
         Client demanding = new Client(true);
         demanding.listen();
         demanding.create(false);
@@ -268,7 +268,7 @@ class WatchServiceTest {
     }
 
     @Test
-    void refusesBytesThatAreNoRequest() {
+    void rejectsMalformedProtobuf() {
         assertThatThrownBy(() -> io.grpc.stub.ClientCalls.blockingUnaryCall(
                         channel,
                         WatchGrpc.getWatchMethod().toBuilder(
@@ -311,7 +311,7 @@ class WatchServiceTest {
             this(false);
         }
 
-        @SuppressWarnings("this-escape") // the stub hands over the request side before anything else
+        @SuppressWarnings("this-escape") // the stub passes the request stream before any other callback
         Client(boolean requireLeader) {
             WatchGrpc.WatchStub stub = WatchGrpc.newStub(channel);
             if (requireLeader) {

@@ -37,7 +37,7 @@ class JsonFormTest {
     }
 
     @Test
-    void takesEitherNameOfAField() throws Exception {
+    void acceptsSnakeCaseAndCamelCaseFieldNames() throws Exception {
         RangeRequest asked = RangeRequest.newBuilder()
                 .setKey(ByteString.copyFromUtf8("foo"))
                 .setRangeEnd(ByteString.copyFrom(new byte[] {(byte) 0xff, (byte) 0xef}))
@@ -52,13 +52,13 @@ class JsonFormTest {
     }
 
     @Test
-    void takesNothingForTheEmptyMessage() throws Exception {
+    void parsesEmptyBodyAsDefaultMessage() throws Exception {
         assertThat(range("")).isEqualTo(RangeRequest.getDefaultInstance());
         assertThat(range(" \r\n\t")).isEqualTo(RangeRequest.getDefaultInstance());
     }
 
     @Test
-    void takesSeveralMessagesWhereTheMethodDoes() throws Exception {
+    void parsesSeveralMessagesOnlyForStreamingMethods() throws Exception {
         List<byte[]> messages = requests(KEEP_ALIVE, "{\"ID\":\"7\"}{\"ID\":8}\n{}");
 
         assertThat(messages).hasSize(3);
@@ -77,23 +77,23 @@ class JsonFormTest {
                 "{\"limit\":1.5}  | Not an int64 value: 1.5",
                 "{\"key\":\"Zm9v\"| End of input at line 1 column 14 path $.key"
             })
-    void refusesInWords(String json, String reason) {
+    void rejectsInvalidJsonWithClearError(String json, String reason) {
         assertThatThrownBy(() -> requests(RANGE, json))
                 .hasMessage("INVALID_ARGUMENT: no RangeRequest in JSON: " + reason);
     }
 
-    /** Worked out to their last digit, they would take minutes. */
+    /** Expanding these numbers digit by digit would take minutes. */
     @ParameterizedTest
     @ValueSource(strings = {"1e536870000", "\"1e536870000\""})
     @Timeout(value = 20, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-    void refusesEndlessNumbers(String id) {
+    void rejectsHugeExponentsQuickly(String id) {
         assertThatThrownBy(() -> requests(new JsonForm(ClusterGrpc.getMemberRemoveMethod()), "{\"ID\":" + id + "}"))
                 .hasMessageContaining("Out of range uint64 value: ");
     }
 
-    /** A body of many small values takes a hundred times its size. */
+    /** Parsing a body with many small values needs a hundred times its size in memory. */
     @Test
-    void asksForTheMemoryThatReadingTakes() {
+    void reservesMemoryBeforeParsing() {
         byte[] body = ("{\"x\":[" + "[],".repeat(9_997) + "'\"',1]}").getBytes(StandardCharsets.UTF_8);
         IllegalStateException full = new IllegalStateException("full");
         AtomicLong asked = new AtomicLong();
@@ -106,17 +106,17 @@ class JsonFormTest {
         assertThat(asked).hasValue(10_001 * 256);
     }
 
-    /** However deep a client nests what nobody reads. */
+    /** The nesting limit also applies inside unknown fields. */
     @Test
-    void refusesEndlessNesting() {
+    void rejectsExcessiveNesting() {
         String deep = "{\"x\":" + "[".repeat(100_000) + "]".repeat(100_000) + "}";
 
         assertThatThrownBy(() -> requests(RANGE, deep)).hasMessageContaining("no RangeRequest in JSON: ");
     }
 
-    /** Older gateways have the text as {@code error}, newer ones as {@code message} alone. */
+    /** Older gRPC gateways put the text in {@code error}; newer ones have only {@code message}. */
     @Test
-    void tellsRefusalsAsOlderAndNewerGatewaysDo() {
+    void errorBodyMatchesOldAndNewGrpcGateways() {
         Status status = Status.NOT_FOUND.withDescription("etcdserver: \"requested\" lease not found");
 
         assertThat(RANGE.refusal(status))

@@ -26,16 +26,16 @@ class JsonWriterTest {
     private static final JsonFormat.Printer LIBRARY =
             JsonFormat.printer().preservingProtoFieldNames().omittingInsignificantWhitespace();
 
-    /** No sign that the library writes in another way than others. */
+    /** Test characters, excluding those that protobuf's JsonFormat escapes differently from other JSON writers. */
     private static final String LETTERS = "abc \"\\/\u00e4\u20ac\ud83d\ude00\n\t\u0001";
 
     private static final int NESTING_MAX = 4;
 
     private final Random random = new Random(20);
 
-    /** Every message of etcd's schema, some times each. */
+    /** Generates ten random instances of every message type in etcd's schema. */
     @Test
-    void writesWhatTheLibraryDoes() throws IOException {
+    void outputMatchesProtobufJsonFormat() throws IOException {
         List<Descriptor> types =
                 new ArrayList<>(RangeRequest.getDescriptor().getFile().getMessageTypes());
         types.addAll(CampaignRequest.getDescriptor().getFile().getMessageTypes());
@@ -49,7 +49,7 @@ class JsonWriterTest {
     }
 
     @Test
-    void writesLongValuesInSteps() throws IOException {
+    void encodesLongValuesAcrossBufferBoundaries() throws IOException {
         for (int length : new int[] {3_071, 3_072, 3_073, 100_000}) {
             byte[] value = new byte[length];
             random.nextBytes(value);
@@ -62,7 +62,7 @@ class JsonWriterTest {
     }
 
     @Test
-    void leavesMarkupInTextAndPassesOverUnknownFields() throws IOException {
+    void doesNotEscapeHtmlAndSkipsUnknownFields() throws IOException {
         StatusResponse status = StatusResponse.newBuilder()
                 .setVersion("<3> & 'more'")
                 .setUnknownFields(UnknownFieldSet.newBuilder()

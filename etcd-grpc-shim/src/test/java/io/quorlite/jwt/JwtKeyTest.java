@@ -50,7 +50,7 @@ class JwtKeyTest {
         };
     }
 
-    /** As {@code openssl genpkey} writes it. */
+    /** Returns the key in PEM form, as {@code openssl genpkey} writes it. */
     private static byte[] pem(String type, Key key) {
         return pem(type, key.getEncoded());
     }
@@ -61,7 +61,7 @@ class JwtKeyTest {
                 + "\n-----END " + type + "-----\n");
     }
 
-    /** As {@code openssl genrsa} and {@code openssl ecparam} write it. */
+    /** Returns the key in the traditional PEM form that {@code openssl genrsa} and {@code openssl ecparam} write. */
     private static byte[] formerPem(PrivateKey key) throws IOException {
         PrivateKeyInfo info = PrivateKeyInfo.getInstance(key.getEncoded());
         return key instanceof ECPrivateKey point
@@ -87,7 +87,7 @@ class JwtKeyTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES384", "ES512"})
-    void whatAPrivateKeySignedItsPublicKeyKnows(String method) throws IOException {
+    void publicKeyVerifiesTokensSignedWithPrivateKey(String method) throws IOException {
         KeyPair keys = keys(method);
         JwtKey both = JwtKey.of(method, pem("PRIVATE KEY", keys.getPrivate()), pem("PUBLIC KEY", keys.getPublic()));
         JwtKey own = JwtKey.of(method, formerPem(keys.getPrivate()), null);
@@ -104,16 +104,16 @@ class JwtKeyTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"HS256", "HS384", "HS512"})
-    void whoSharesASecretKnowsTheTokens(String method) {
+    void hmacVerifiesOnlyWithSameSecret(String method) {
         JwtKey key = JwtKey.of(method, text("any bytes\n"), null);
         assertThat(key.read(key.sign(claims("a")))).contains(claims("a"));
         assertThat(JwtKey.of(method, text("any bytes"), null).read(key.sign(claims("a"))))
                 .isEmpty();
     }
 
-    /** That of RFC 7515, A.1. */
+    /** Uses the example from RFC 7515, appendix A.1. */
     @Test
-    void readsWhatOthersSigned() {
+    void verifiesRfc7515ExampleToken() {
         byte[] secret = Base64.getUrlDecoder()
                 .decode("AyM1SysPpbyDfgZld3umj1qzKObwVMkoqQ-EstJQLr_T-1qS0gZH75aKtMN3Yj0iPS4hcgUuTwjAzZr1Z9CAow");
         String token = "eyJ0eXAiOiJKV1QiLA0KICJhbGciOiJIUzI1NiJ9"
@@ -128,7 +128,7 @@ class JwtKeyTest {
     }
 
     @Test
-    void readsNothingElse() {
+    void rejectsTamperedMalformedAndWrongAlgorithmTokens() {
         JwtKey key = JwtKey.of("RS256", pem("PRIVATE KEY", RSA.getPrivate()), null);
         String[] parts = key.sign(claims("a")).split("\\.");
         String[] other = key.sign(claims("root")).split("\\.");
@@ -164,7 +164,7 @@ class JwtKeyTest {
             ES256 | p256 | other | the public key is not that of the private key
             ES256 | text | "" | there is no private EC key in it
             """)
-    void saysWhatDoesNotFit(String method, String own, String open, String message) {
+    void reportsMismatchedKeysAndAlgorithms(String method, String own, String open, String message) {
         assertThatThrownBy(() -> JwtKey.of(method, named(own, true), named(open, false)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(message);

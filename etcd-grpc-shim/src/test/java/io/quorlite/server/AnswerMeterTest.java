@@ -26,7 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The meter between a service and a gRPC that the test plays. */
+/** Tests the accounting of response memory between a service and a fake gRPC transport. */
 class AnswerMeterTest {
     private static final MethodDescriptor.Marshaller<InputStream> BYTES = new MethodDescriptor.Marshaller<>() {
         @Override
@@ -45,7 +45,7 @@ class AnswerMeterTest {
     private final List<Long> whileSent = new ArrayList<>();
 
     @Test
-    void aListCountsOnceFromWhenItIsPutTogetherUntilItsClientHasIt() {
+    void countsRangeResponseOnceFromEncodingUntilCallCompletes() {
         ServerCall.Listener<InputStream> listener = new AnswerMeter(1)
                 .refusingIn(new Refusals(Status::fromThrowable), method -> false)
                 .interceptCall(new Transport(), new Metadata(), (call, headers) -> {

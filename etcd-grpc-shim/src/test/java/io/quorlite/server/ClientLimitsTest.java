@@ -11,7 +11,7 @@ class ClientLimitsTest {
     private static final long GIB = 1L << 30;
 
     @Test
-    void theStoreKeepsItsDescriptorsWhateverTheLimit() {
+    void connectionLimitReservesFileDescriptorsForStore() {
         assertThat(connections(310, 100)).isEqualTo(60);
         assertThat(connections(1_024, 100)).isEqualTo(774);
         assertThat(connections(200, 190)).isEqualTo(ClientLimits.CONNECTIONS_MIN);
@@ -22,7 +22,7 @@ class ClientLimitsTest {
     }
 
     @Test
-    void memorySetsTheLimitsWhereDescriptorsDoNot() {
+    void derivesLimitsFromMemoryIfDescriptorsAreUnlimited() {
         Descriptors unlimited = new Descriptors(Long.MAX_VALUE, 0);
 
         ClientLimits usual = ClientLimits.of(GIB, GIB, unlimited);
@@ -33,7 +33,7 @@ class ClientLimitsTest {
     }
 
     @Test
-    void readsWhatLinuxSays() {
+    void parsesDescriptorLimitsFromProcfs() {
         assertThat(Descriptors.softLimit(
                         "Max open files            1024                 524288               files     "))
                 .isEqualTo(1_024);

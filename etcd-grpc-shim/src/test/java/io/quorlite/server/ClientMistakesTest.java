@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.slf4j.LoggerFactory;
 
-/** What clients do wrong ends their connections, and leaves a line at most in the log, never a stack trace. */
+/** Tests that protocol errors by clients close their connections and never log a stack trace. */
 @Timeout(60)
 class ClientMistakesTest {
     private static final byte[] PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
@@ -74,7 +74,7 @@ class ClientMistakesTest {
         return GrpcServer.start(config, replication, new UnreadAnswers(1 << 20), new CallCounts(), List.of());
     }
 
-    /** Sends all that, and waits until the server has closed the connection. */
+    /** Sends all parts and waits until the server closes the connection. */
     private static void send(GrpcServer server, byte[]... parts) throws IOException {
         int port = ((InetSocketAddress) server.addresses().get(0)).getPort();
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
@@ -85,7 +85,7 @@ class ClientMistakesTest {
             socket.shutdownOutput();
             socket.getInputStream().readAllBytes();
         } catch (SocketException closed) {
-            // that soon
+            // The server has already closed the connection.
         }
     }
 
@@ -99,14 +99,15 @@ class ClientMistakesTest {
         try {
             send(server, PREFACE, ascii("GET / HTTP/1.1\r\n\r\n"));
             send(server, PREFACE, SETTINGS, new byte[] {0, 0, 1, 1, 5, 0, 0, 0, 2, (byte) 0x82
-            }); // a stream of the server's
-            send(server, PREFACE, SETTINGS, new byte[] {0, 0, 1, 1, 5, 0, 0, 0, 1, (byte) 0xff}); // headers cut off
+            }); // an even stream id, which only the server may use
+            send(server, PREFACE, SETTINGS, new byte[] {0, 0, 1, 1, 5, 0, 0, 0, 1, (byte) 0xff}); // truncated headers
             send(server, PREFACE, SETTINGS, new byte[] {0, 0, 1, 1, 5, 0, 0, 0, 1, (byte) 0x82
-            }); // and some that lack others
+            }); // required headers are missing
             send(server, PREFACE, SETTINGS, new byte[] {0, 0, 4, 3, 0, 0, 0, 0, 9, 0, 0, 0, 8
-            }); // ends what never began
-            send(server, PREFACE, SETTINGS, new byte[] {0, 0, 4, 8, 0, 0, 0, 0, 1, 0, 0, 0, 0}); // a window of nothing
-            // a header of a kind that there is not
+            }); // RST_STREAM for a stream that was never opened
+            // WINDOW_UPDATE with an increment of 0
+            send(server, PREFACE, SETTINGS, new byte[] {0, 0, 4, 8, 0, 0, 0, 0, 1, 0, 0, 0, 0});
+            // an unknown pseudo-header
             byte[] pseudo = ascii("\u0000\u0003:xy\u0001a");
             send(server, PREFACE, SETTINGS, new byte[] {0, 0, (byte) pseudo.length, 1, 5, 0, 0, 0, 1}, pseudo);
             send(server, PREFACE);
@@ -118,7 +119,7 @@ class ClientMistakesTest {
     }
 
     @Test
-    void badHellosLeaveNoStackTrace() throws Exception {
+    void invalidTlsHandshakesLeaveNoStackTrace() throws Exception {
         TestAuthority authority = new TestAuthority("test");
         GrpcServer server =
                 start(new ConnectionSecurity(authority.identity(authority.issue(1)), (certificate, member) -> null));
@@ -134,7 +135,7 @@ class ClientMistakesTest {
     }
 
     @Test
-    void whoGoesAwayDuringTheHandshakeWasNotRefused() throws Exception {
+    void disconnectDuringHandshakeIsNotLoggedAsRejection() throws Exception {
         ListAppender<ILoggingEvent> told = new ListAppender<>();
         var log = (ch.qos.logback.classic.Logger) LoggerFactory.getLogger(ConnectionSecurity.class);
         told.start();

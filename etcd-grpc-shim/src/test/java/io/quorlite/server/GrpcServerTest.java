@@ -29,13 +29,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Two families on one port, neither of them etcd's. */
+/** Tests the server with two non-etcd service families on one port. */
 @Timeout(60)
 @RealTime
 class GrpcServerTest {
     private static final int STREAMS_MAX = 1;
 
-    /** Answers each call with its own name, or never where the call is a stream. */
+    /** A service family that responds with its own name. Its streaming call never completes. */
     private static final class Family implements ServiceFamily {
         final String name;
         final CountDownLatch looks = new CountDownLatch(1);
@@ -157,7 +157,7 @@ class GrpcServerTest {
     }
 
     @Test
-    void answersWhatIsUnderWayOverHttpBeforeItGoes() throws Exception {
+    void completesInFlightHttpRequestsOnStop() throws Exception {
         int port = ((InetSocketAddress) server.addresses().get(0)).getPort();
         try (Socket client = new Socket("127.0.0.1", port)) {
             client.setSoTimeout(30_000);
@@ -165,16 +165,16 @@ class GrpcServerTest {
                     .write("GET /sql/slow HTTP/1.1\r\nHost: x\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
             assertThat(sql.slowAsked.await(30, TimeUnit.SECONDS)).isTrue();
 
-            server.stop(); // the family answers when it hears of that
+            server.stop(); // the family responds when it is stopped
 
             assertThat(new String(client.getInputStream().readAllBytes(), StandardCharsets.US_ASCII))
                     .endsWith("late");
         }
     }
 
-    /** One limit for all, and each is told in its own words. */
+    /** The stream limit is shared by all families, and each family formats its own error. */
     @Test
-    void holdsAllFamiliesToOneLimit() {
+    void appliesOneStreamLimitToAllFamilies() {
         assertThat(call(sql, MethodDescriptor.MethodType.SERVER_STREAMING)).isEqualTo("sql");
 
         assertThatThrownBy(() -> call(other, MethodDescriptor.MethodType.SERVER_STREAMING))
@@ -182,7 +182,7 @@ class GrpcServerTest {
     }
 
     @Test
-    void refusesTwoAnswersToOnePath() {
+    void rejectsDuplicateProbePaths() {
         assertThatThrownBy(() -> start(sql, new Family("sql")))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageStartingWith("two families answer /sql");

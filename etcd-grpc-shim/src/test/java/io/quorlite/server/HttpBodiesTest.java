@@ -31,7 +31,7 @@ class HttpBodiesTest {
     }
 
     @Test
-    void aRefusedPartCountsAsLongAsItIsHeld() {
+    void rejectedChunkIsCountedUntilConnectionCloses() {
         begin();
         part();
         assertThatThrownBy(this::part).hasRootCauseMessage(UnreadAnswers.REFUSAL);
@@ -41,13 +41,13 @@ class HttpBodiesTest {
         assertThat(memory.bytes()).isZero();
     }
 
-    /** The end of a refused request may have come with the part that was too much. */
+    /** The end of a rejected request can arrive together with the chunk that exceeded the limit. */
     @Test
-    void aRequestHasAllThatItsReaderGivesBack() {
+    void completedRequestIncludesRejectedChunkInBodyAndAccounting() {
         begin();
         part();
         assertThatThrownBy(this::part).hasRootCauseMessage(UnreadAnswers.REFUSAL);
-        memory.count(-PART_BYTES); // another client has read its answer
+        memory.count(-PART_BYTES); // another client has read its response
         connection.writeInbound(LastHttpContent.EMPTY_LAST_CONTENT);
 
         FullHttpRequest request = connection.readInbound();
@@ -58,7 +58,7 @@ class HttpBodiesTest {
     }
 
     @Test
-    void aRequestThatDoesNotEndLosesItsConnection() {
+    void closesConnectionIfRequestBodyTimesOut() {
         begin();
         part();
         connection.advanceTimeBy(HttpBodies.REQUEST_SECONDS_MAX - 1, TimeUnit.SECONDS);
@@ -74,7 +74,7 @@ class HttpBodiesTest {
     }
 
     @Test
-    void aHeadThatDoesNotEndLosesItsConnection() {
+    void closesConnectionIfRequestHeadersTimeOut() {
         EmbeddedChannel bytes = new EmbeddedChannel(new HttpServerCodec(), new HttpBodies(memory, PART_BYTES));
         send(bytes, "GET / HTTP/1.1\r\n\r\n");
         bytes.advanceTimeBy(2 * HttpBodies.REQUEST_SECONDS_MAX, TimeUnit.SECONDS);

@@ -25,7 +25,7 @@ import java.util.Set;
 import java.util.function.LongConsumer;
 import org.junit.jupiter.api.Test;
 
-/** A call between a service and a connection that the test plays. */
+/** Tests an HTTP call between a fake service and an embedded channel. */
 class HttpCallTest {
     private static final int MESSAGE_BYTES = 100;
 
@@ -34,7 +34,7 @@ class HttpCallTest {
     private final EmbeddedChannel channel = new EmbeddedChannel(new ChannelInboundHandlerAdapter());
     private final List<String> heard = new ArrayList<>();
 
-    /** Writes everything twice, or has no memory after the first time. */
+    /** A form that writes each message twice. If {@code full} is set, it runs out of memory after the first write. */
     private record Twice(boolean full) implements HttpForm {
         @Override
         public List<byte[]> requests(InputStream body, LongConsumer memory) {
@@ -108,7 +108,7 @@ class HttpCallTest {
     }
 
     @Test
-    void isRefusedWhereThereIsNoMemoryForItsAnswer() {
+    void rejectsCallIfEncodingResponseRunsOutOfMemory() {
         HttpCall call = start(new Twice(true));
 
         call.sendMessage(new ByteArrayInputStream(new byte[MESSAGE_BYTES]));
@@ -123,7 +123,7 @@ class HttpCallTest {
     }
 
     @Test
-    void countsWhatItsAnswerIsLongerThanTheMessage() {
+    void countsBytesByWhichEncodedResponseExceedsMessage() {
         HttpCall call = start(new Twice(false));
 
         call.sendMessage(new ByteArrayInputStream(new byte[MESSAGE_BYTES]));

@@ -17,7 +17,7 @@ class HttpMethodsTest {
     private static final MethodDescriptor<?, ?> ONE_ANSWER = LeaseGrpc.getLeaseGrantMethod();
     private static final MethodDescriptor<?, ?> MANY_ANSWERS = LeaseGrpc.getLeaseKeepAliveMethod();
 
-    /** Methods in the order given, each at its own name below one path. */
+    /** A service family that serves the given methods in that order, each under {@code /v3/} and its name. */
     private record Family(List<MethodDescriptor<?, ?>> methods) implements ServiceFamily {
         @Override
         public List<BindableService> services() {
@@ -51,9 +51,9 @@ class HttpMethodsTest {
         public void stop() {}
     }
 
-    /** Whichever method comes last, as families keep theirs in no order. */
+    /** Both orders are tested, because a family's methods have no defined order. */
     @Test
-    void whoMissesTheirPathsIsToldAsByAMethodWithOneAnswer() {
+    void unknownPathGetsErrorInUnaryFormat() {
         for (List<MethodDescriptor<?, ?>> order :
                 List.of(List.of(ONE_ANSWER, MANY_ANSWERS), List.of(MANY_ANSWERS, ONE_ANSWER))) {
             Family family = new Family(order);

@@ -32,7 +32,7 @@ class PrefaceNegotiatorTest {
     private final CountDownLatch slowAsked = new CountDownLatch(1);
     private ServedService server;
 
-    /** gRPC's health protocol serves as any service. */
+    /** A sample gRPC service; the health protocol is used only for convenience. */
     private static final class Health extends HealthGrpc.HealthImplBase {
         @Override
         public void check(HealthCheckRequest request, StreamObserver<HealthCheckResponse> client) {
@@ -82,7 +82,7 @@ class PrefaceNegotiatorTest {
     }
 
     @Test
-    void takesARequestThatComesByteByByte() throws IOException {
+    void acceptsRequestSentByteByByte() throws IOException {
         try (Socket socket = connect()) {
             OutputStream out = socket.getOutputStream();
             for (byte b : "PUT /nothing HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII)) {
@@ -97,7 +97,7 @@ class PrefaceNegotiatorTest {
     }
 
     @Test
-    void answersRequestsOfOneConnectionInOrder() throws Exception {
+    void respondsToPipelinedRequestsInOrder() throws Exception {
         try (Socket socket = connect()) {
             String first = "GET /slow HTTP/1.1\r\nHost: x\r\n\r\n";
             String second = "GET /fast HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n";
@@ -111,7 +111,7 @@ class PrefaceNegotiatorTest {
     }
 
     @Test
-    void refusesOtherMethods() throws IOException {
+    void probesRejectMethodsOtherThanGet() throws IOException {
         String answer = exchange("POST /fast HTTP/1.1\r\nHost: x\r\nContent-Length: 0\r\nConnection: close\r\n\r\n");
 
         assertThat(answer)
@@ -123,7 +123,7 @@ class PrefaceNegotiatorTest {
 
     @Test
     @Full
-    void closesAConnectionThatSpeaksNeither() throws IOException {
+    void closesConnectionWithUnknownProtocol() throws IOException {
         assertThat(exchange("\u0016\u0003\u0001 not a protocol spoken here\r\n\r\n"))
                 .startsWith("HTTP/1.1 400");
     }

@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/** One service and some probes on a port of their own, where election timeouts pass when the test says so. */
+/** Serves one gRPC service and some probes on a separate port. The test decides when election timeouts elapse. */
 public final class ServedService implements AutoCloseable {
     private final LeaderGate gate;
     private final Server server;

@@ -16,15 +16,15 @@ import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A session over the network is no other than one in the process. */
+/** Runs the session contract tests against a session over the network. */
 class RemoteDatabaseTest extends SessionContract {
     @TempDir
     private Path temp;
 
-    @SuppressWarnings("NullAway.Init") // by database()
+    @SuppressWarnings("NullAway.Init") // set by database()
     private ServedService server;
 
-    @SuppressWarnings("NullAway.Init") // the same
+    @SuppressWarnings("NullAway.Init") // set by database()
     private SessionService service;
 
     @Override

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What people get wrong is told in one line that names the way out. */
+/** Tests that configuration mistakes with the remote driver produce errors that say how to fix them. */
 @Timeout(120)
 @RealTime
 class RemoteMistakesTest {
@@ -72,7 +72,7 @@ class RemoteMistakesTest {
     }
 
     @Test
-    void membersAreTriedInTurn() throws Exception {
+    void triesEachHostInOrder() throws Exception {
         String url = "jdbc:quorlite://127.0.0.1:" + FreePorts.drawOne() + ",127.0.0.1:" + server.port() + "/app";
         try (Connection connection = DriverManager.getConnection(url);
                 Statement statement = connection.createStatement()) {
@@ -104,14 +104,14 @@ class RemoteMistakesTest {
                 "//::1/app                   | 08001 | is no address; write HOST:PORT, and [::1]:PORT"
             })
     @Full
-    void theWayOutIsNamed(String url, String state, String message) {
+    void invalidUrlErrorExplainsFix(String url, String state, String message) {
         SQLException failure = refused("jdbc:quorlite:" + url.replace("HERE", "127.0.0.1:" + server.port()));
         assertThat(failure.getMessage()).contains(message);
         assertThat(failure.getSQLState()).isEqualTo(state);
     }
 
     @Test
-    void anEtcdIsNoDatabase() throws Exception {
+    void reportsThatPlainEtcdHasNoSqlDatabases() throws Exception {
         try (ServedService etcd =
                 new ServedService(new KVGrpc.KVImplBase() {}, Map.of(), () -> true, Status.UNAVAILABLE)) {
             SQLException failure = refused("jdbc:quorlite://127.0.0.1:" + etcd.port() + "/app");
@@ -121,7 +121,7 @@ class RemoteMistakesTest {
     }
 
     @Test
-    void aValueMayBeLongerThanAMessage() throws Exception {
+    void supportsValuesLargerThanOneMessageUpToLimit() throws Exception {
         byte[] photo = new byte[8_000_000];
         photo[photo.length - 1] = 7;
         try (Connection connection =
@@ -142,7 +142,7 @@ class RemoteMistakesTest {
     }
 
     @Test
-    void namesMayHaveBlanks() throws Exception {
+    void databaseNamesMayContainSpaces() throws Exception {
         String name = URLEncoder.encode("my app", StandardCharsets.UTF_8);
         DriverManager.getConnection("jdbc:quorlite://127.0.0.1:" + server.port() + "/" + name)
                 .close();

@@ -27,14 +27,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The network timeout that pools set frees a program from a member that takes statements and does not answer. */
+/**
+ * Tests that the network timeout, which connection pools set, unblocks a client whose member accepts statements but
+ * never responds.
+ */
 @Timeout(120)
 @RealTime
 @Full
 class SilentMemberTest {
     private final CountDownLatch stuck = new CountDownLatch(1);
 
-    /** Whose statements end when the test does. */
+    /** Returns a database whose statements block until the test ends. */
     private SessionSource database(Path file) {
         SqliteDatabase database = new SqliteDatabase(file);
         return new SessionSource() {
@@ -58,7 +61,7 @@ class SilentMemberTest {
     }
 
     @Test
-    void theNetworkTimeoutClosesTheConnection(@TempDir Path temp) throws Exception {
+    void networkTimeoutClosesConnection(@TempDir Path temp) throws Exception {
         SessionHost host = new SessionHost(
                 (name, create) -> database(temp.resolve(name)), new HostLimits(9, 8 << 20, Duration.ofMinutes(1)));
         SessionService service = new SessionService(host, () -> () -> {}, Status::fromThrowable);

@@ -24,9 +24,9 @@ class HoldersTest {
 
     private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
 
-    /** Nobody asked while the holder went, and the history with him. */
+    /** The holder leaves and the history is compacted while no call to {@code next} is pending. */
     @Test
-    void goOnToTheNextHolderAfterACompaction() throws Exception {
+    void findsNextHolderAfterCompaction() throws Exception {
         try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(folder))) {
             StoreClient client = store.client(Caller.NOBODY);
             Line line = new Line(client, Bytes.utf8("line"));
@@ -39,8 +39,8 @@ class HoldersTest {
             client.compact(client.put(Op.Put.of(other, other, 0)).get().revision(), false)
                     .get();
             CompletableFuture<Holders.Holder> next = holders.next();
-            runOne(); // hears of the compaction, and looks who it is
-            runOne(); // nobody
+            runOne(); // handles the compaction and reads the current holder
+            runOne(); // finds no holder
             Place second = line.enter(0, Bytes.EMPTY).get().place();
 
             assertThat(told(next)).isEqualTo(second.key());

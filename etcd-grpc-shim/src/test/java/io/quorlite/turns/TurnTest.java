@@ -19,7 +19,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A turn comes just when nobody waits for it any more: then nobody has it. */
+/**
+ * Tests the race between acquiring a lock and ending the wait. If the wait ends before the client is notified, the lock
+ * must be released.
+ */
 @Timeout(60)
 @RealTime
 @SafetyVerdict
@@ -40,8 +43,8 @@ class TurnTest {
         line = new Line(client, Bytes.utf8("line"));
         before = line.enter(0, Bytes.EMPTY).get().place();
         turn = Turn.await(client, line, 0, null, tasks::add);
-        next().run(); // he has arrived
-        next().run(); // and looked who is there
+        next().run(); // handles the queue entry
+        next().run(); // reads the queue and starts waiting
     }
 
     @AfterEach
@@ -50,9 +53,9 @@ class TurnTest {
     }
 
     @Test
-    void endsBeforeHeSeesThatItIsHis() throws Exception {
+    void releasesLockIfWaitEndsBeforeAcquisitionIsSeen() throws Exception {
         line.leave(before).get();
-        next().run(); // hears of it, and looks again
+        next().run(); // handles the holder's departure and reads the queue again
         Runnable sees = next();
 
         turn.end(new IllegalStateException("over"));
@@ -65,7 +68,7 @@ class TurnTest {
     }
 
     @Test
-    void endsBeforeAnybodyIsToldThatItIsHis() throws Exception {
+    void releasesLockIfWaitEndsBeforeClientIsNotified() throws Exception {
         line.leave(before).get();
         next().run();
         next().run();
@@ -79,7 +82,7 @@ class TurnTest {
     }
 
     @Test
-    void isHisOnceHeWasTold() throws Exception {
+    void keepsLockAfterClientIsNotified() throws Exception {
         line.leave(before).get();
         next().run();
         next().run();

@@ -17,9 +17,12 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** A member of a real etcd, mostly the only one, in a process of its own on loopback ports, with its data in a folder of the test. */
+/**
+ * A member of a real etcd cluster, usually the only one. It runs as a separate process on loopback ports, with its data
+ * in a test directory.
+ */
 public final class RealEtcd implements AutoCloseable {
-    /** What a person reads where the tests that need it are skipped. */
+    /** The message for tests that are skipped because etcd is not installed. */
     public static final String MISSING =
             "no etcd 3.5 or newer: run .ci/install-etcd, or name its folder in QUORLITE_ETCD_BIN";
 
@@ -33,17 +36,20 @@ public final class RealEtcd implements AutoCloseable {
         this.log = log;
     }
 
-    /** Whether it has ended by itself, or does so in a moment: its connections go first. */
+    /**
+     * Returns whether the process has exited. It waits up to a second, because connections break before the process
+     * ends.
+     */
     public boolean hasEnded() throws InterruptedException {
         return process.waitFor(1, TimeUnit.SECONDS);
     }
 
-    /** How it ended by itself, with what it had to say. */
+    /** Returns the exit code and log output of the process, which must have exited. */
     public String ending() throws IOException {
         return "etcd ended with exit code " + process.exitValue() + ": " + Files.readString(log);
     }
 
-    /** The folder with {@code etcd} and {@code etcdctl}. */
+    /** Returns the directory that contains {@code etcd} 3.5 or newer and {@code etcdctl}, or empty if there is none. */
     public static Optional<Path> programs() {
         List<Path> folders = new ArrayList<>();
         String named = System.getenv("QUORLITE_ETCD_BIN");
@@ -55,7 +61,7 @@ public final class RealEtcd implements AutoCloseable {
         return folders.stream().filter(RealEtcd::isNewEnough).findFirst();
     }
 
-    /** Whether {@code etcdutl} is there, too. */
+    /** Returns whether {@code etcdutl} is also installed. */
     public static boolean hasSnapshotTool() {
         return programs()
                 .map(folder -> Files.isExecutable(folder.resolve("etcdutl")))
@@ -78,7 +84,7 @@ public final class RealEtcd implements AutoCloseable {
         }
     }
 
-    /** Starts one with the data of a snapshot file, as its own tool restores it. */
+    /** Restores a snapshot file with {@code etcdutl} and starts a member on the restored data. */
     public static RealEtcd restore(Path snapshot, Path folder) throws IOException, InterruptedException {
         run(
                 "etcdutl",
@@ -90,7 +96,7 @@ public final class RealEtcd implements AutoCloseable {
         return start(folder);
     }
 
-    /** Runs {@code etcdctl} or {@code etcdutl}, and returns what it printed; fails where it does. */
+    /** Runs {@code etcdctl} or {@code etcdutl} and returns its standard output. Throws if the exit code is not 0. */
     public static String run(String program, String... arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>();
         command.add(programs()
@@ -113,15 +119,20 @@ public final class RealEtcd implements AutoCloseable {
         }
     }
 
-    /** @param more settings */
+    /**
+     * Starts a single-member cluster.
+     *
+     * @param more additional command-line flags
+     */
     public static RealEtcd start(Path folder, String... more) throws IOException, InterruptedException {
-        // Durability is not what is compared, and a test should not wear the disk; nor is how long a password takes.
+        // These tests compare neither durability nor password hashing cost, so skip fsync and use the cheapest bcrypt
+        // cost.
         List<String> settings = new ArrayList<>(List.of("--unsafe-no-fsync", "--bcrypt-cost=4"));
         settings.addAll(List.of(more));
         return startGroup(folder, 1, settings.toArray(String[]::new)).get(0);
     }
 
-    /** So many members of one cluster, each of them healthy. */
+    /** Starts a cluster of {@code size} members and waits until all are healthy. */
     public static List<RealEtcd> startGroup(Path folder, int size, String... more)
             throws IOException, InterruptedException {
         List<String> peers = new ArrayList<>();
@@ -146,7 +157,7 @@ public final class RealEtcd implements AutoCloseable {
         }
     }
 
-    /** The first has the name that restored data has. */
+    /** Returns a member's name. The first is called "default", which is the name in data restored by etcdutl. */
     private static String name(int index) {
         return index == 0 ? "default" : "member" + index;
     }

@@ -16,18 +16,18 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Metrics as Prometheus reads them.
+ * Metrics parsed from the Prometheus text format.
  *
- * @param types by metric, as it is named in the line that tells its type
+ * @param types the type of each metric, by the name in its TYPE line
  */
 public record ScrapedMetrics(SortedMap<String, String> types, List<Sample> samples) {
     private static final Pattern SAMPLE = Pattern.compile("([a-zA-Z_:][a-zA-Z0-9_:]*)(?:\\{(.*)})? (\\S+)");
     private static final Pattern LABEL = Pattern.compile("([a-zA-Z_][a-zA-Z0-9_]*)=\"((?:[^\"\\\\]|\\\\.)*)\",?");
 
-    /** One line; histograms have many. */
+    /** One sample line. A histogram has many samples. */
     public record Sample(String name, SortedMap<String, String> labels, double value) {}
 
-    /** Asks a server of this host; the answer's content type must be Prometheus's. */
+    /** Scrapes the server on a loopback port. The response must have Prometheus's content type. */
     public static ScrapedMetrics of(int port) throws IOException, InterruptedException {
         HttpResponse<String> answer = HttpClient.newHttpClient()
                 .send(
@@ -74,7 +74,7 @@ public record ScrapedMetrics(SortedMap<String, String> types, List<Sample> sampl
         return new Sample(sample.group(1), labels, Double.parseDouble(sample.group(3)));
     }
 
-    /** The samples called {@code name} that have all of {@code labels}. */
+    /** Returns the samples named {@code name} that have all of {@code labels}. */
     public List<Sample> find(String name, Map<String, String> labels) {
         return samples.stream()
                 .filter(sample ->
@@ -82,7 +82,7 @@ public record ScrapedMetrics(SortedMap<String, String> types, List<Sample> sampl
                 .toList();
     }
 
-    /** The sum of those, which must be there. */
+    /** Returns the sum of the matching samples, and fails if there are none. */
     public double value(String name, Map<String, String> labels) {
         List<Sample> found = find(name, labels);
         if (found.isEmpty()) {
@@ -95,7 +95,7 @@ public record ScrapedMetrics(SortedMap<String, String> types, List<Sample> sampl
         return value(name, Map.of());
     }
 
-    /** What can be asked of {@code metric}: its labels by name, and the bounds of its buckets. */
+    /** Returns the label names and histogram bucket bounds of {@code metric}. */
     public SortedSet<String> shape(String metric) {
         SortedSet<String> shape = new TreeSet<>();
         for (Sample sample : samples) {

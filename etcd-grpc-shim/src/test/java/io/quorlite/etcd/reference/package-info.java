@@ -1,2 +1,2 @@
-/** The real etcd that this store is compared with. */
+/** Support for running a real etcd as the reference that this store is compared with. */
 package io.quorlite.etcd.reference;

@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Collects where a replay differs from its recording, readable: lines with - are the recording's, with + the replay's.
+ * Collects readable differences between a recording and its replay. Lines marked - are from the recording, and lines
+ * marked + from the replay.
  */
 final class Differences {
     private static final int LINE_CHARS_MAX = 200;
@@ -34,7 +35,7 @@ final class Differences {
         return TextFormat.printer().printToString(message);
     }
 
-    /** The lines that only one side has, in their order. */
+    /** Returns the lines that occur on only one side, in their original order. */
     private static String diff(String recorded, String replayed) {
         List<String> lines = new ArrayList<>();
         onlyIn(recorded, replayed, "  - ", lines);

@@ -11,20 +11,20 @@ import io.quorlite.etcd.proto.rpc.ResponseHeader;
 import io.quorlite.etcd.proto.rpc.TxnRequest;
 import org.junit.jupiter.api.Test;
 
-/** A replay that cannot fail proves nothing. */
+/** Checks that the comparison detects real differences, so that a passing replay is meaningful. */
 class DifferencesTest {
     private final Differences differences = new Differences();
     private final Leveller leveller = new Leveller();
 
     @Test
-    void showsWhatEachSideHasAlone() {
+    void showsLinesThatOnlyOneSideHas() {
         compare(response(5, 7, 1, 0), response(6, 7, 1, 0));
 
         assertThat(differences.found()).containsExactly("here\n  -   revision: 5\n  +   revision: 6");
     }
 
     @Test
-    void seesALostKeyThoughItsLinesAreElsewhereToo() {
+    void detectsMissingKeyEvenIfItsLinesOccurElsewhere() {
         RangeResponse two = response(5, 7, 1, 0).toBuilder()
                 .addKvs(response(5, 7, 1, 0).getKvs(0))
                 .build();
@@ -35,7 +35,7 @@ class DifferencesTest {
     }
 
     @Test
-    void overlooksWhoAnsweredAndHowLeasesAreCalled() {
+    void ignoresMemberIdTermAndMappedLeaseIds() {
         leveller.leaseGranted(100, 200);
 
         compare(response(5, 7, 1, 100), response(5, 8, 2, 200));
@@ -44,7 +44,7 @@ class DifferencesTest {
     }
 
     @Test
-    void doesNotOverlookALeaseThatIsAnotherOne() {
+    void detectsUnmappedOrMissingLease() {
         leveller.leaseGranted(100, 200);
 
         compare(response(5, 7, 1, 100), response(5, 7, 1, 201));
@@ -54,7 +54,7 @@ class DifferencesTest {
     }
 
     @Test
-    void sendsTheLeasesOfTheReplay() {
+    void translatesLeaseIdsInRequests() {
         leveller.leaseGranted(100, 200);
 
         TxnRequest sent = leveller.request(TxnRequest.newBuilder()

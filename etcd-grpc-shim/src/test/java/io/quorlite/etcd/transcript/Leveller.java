@@ -16,16 +16,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Takes from messages what differs by nature between two clusters: who answered in which term, the ids of leases, and how
- * many revisions were skipped by a restoration.
+ * Normalizes the fields that always differ between two clusters: cluster and member ids, terms, lease ids, and the
+ * revisions that a restore skips.
  */
 final class Leveller {
-    /** So that leases end when the replay says, not when a slow machine has taken too long. */
+    /** Added to every TTL, so that leases end only when the replay revokes them and never expire on a slow machine. */
     static final long EXTRA_TTL_SECONDS = 100_000;
 
     private final Map<Long, Long> replayedByRecorded = new HashMap<>();
     private final Map<Long, Long> recordedByReplayed = new HashMap<>();
-    private long lost; // the newest recorded revision that a restoration has kept
+    private long lost; // the newest recorded revision that the restore preserved
     private long skipped;
 
     void leaseGranted(long recorded, long replayed) {
@@ -37,18 +37,21 @@ final class Leveller {
         return translated(replayedByRecorded, recorded);
     }
 
-    /** The cluster goes on at {@code restored} from where the recorded one was at {@code revision}. */
+    /**
+     * Records a restore: the replayed cluster continues at {@code restored} where the recorded one was at
+     * {@code revision}.
+     */
     void restored(long revision, long restored) {
         lost = revision;
         skipped = restored - revision;
     }
 
-    /** Where the replay's store is when the recorded one is at {@code recorded}. */
+    /** Returns the replayed store's revision that corresponds to the recorded store revision {@code recorded}. */
     long replayedRevision(long recorded) {
         return recorded < lost ? recorded : recorded + skipped;
     }
 
-    /** Keys keep the revision at which they were written. */
+    /** Translates the revision of a write. Keys written before the restore keep their revisions. */
     private long replayedWrite(long recorded) {
         return recorded <= lost ? recorded : recorded + skipped;
     }
@@ -57,7 +60,7 @@ final class Leveller {
         return replayed <= lost + skipped ? replayed : replayed - skipped;
     }
 
-    /** A recorded request as it is to be sent. */
+    /** Returns a recorded request translated for the replayed cluster. */
     <M extends Message> M request(M recorded) {
         return walk(recorded, message -> {
             if (message instanceof PutRequest.Builder put) {
@@ -76,12 +79,12 @@ final class Leveller {
         });
     }
 
-    /** A response of the recording, to be compared. */
+    /** Returns a recorded response normalized for comparison. */
     static <M extends Message> M recorded(M response) {
         return walk(response, Leveller::clearHeader);
     }
 
-    /** A response of the replay, as the recording would have it. */
+    /** Returns a replayed response translated to the recording's lease ids and revisions. */
     <M extends Message> M replayed(M response) {
         return walk(response, message -> {
             clearHeader(message);
@@ -102,15 +105,16 @@ final class Leveller {
     }
 
     private static long translated(Map<Long, Long> names, long lease) {
-        return lease == 0 ? 0 : names.getOrDefault(lease, -lease); // an unknown one must show
+        // negate unknown ids so that they appear as differences
+        return lease == 0 ? 0 : names.getOrDefault(lease, -lease);
     }
 
     private interface Change {
         void apply(Message.Builder message);
     }
 
-    /** A copy of {@code message} with {@code change} applied to it and to every message in it. */
-    @SuppressWarnings("unchecked") // a message's builder builds a message of its kind
+    /** Returns a copy of {@code message} with {@code change} applied to it and to all nested messages. */
+    @SuppressWarnings("unchecked") // toBuilder().build() returns the same message type
     private static <M extends Message> M walk(M message, Change change) {
         Message.Builder builder = message.toBuilder();
         for (Map.Entry<FieldDescriptor, Object> field : message.getAllFields().entrySet()) {

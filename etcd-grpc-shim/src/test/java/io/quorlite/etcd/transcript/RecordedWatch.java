@@ -9,11 +9,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A recorded stream with its one watch.
+ * A recorded watch stream, which has exactly one watch.
  *
- * @param created the answer to {@code request}, at {@code micros}
- * @param events all that came, in order
- * @param seenRevision up to which revision the client is known to have been told everything before it went
+ * @param created the response to {@code request}, received at {@code micros}
+ * @param events all received events, in order
+ * @param seenRevision the revision up to which the client is known to have received all events before it disconnected
  */
 record RecordedWatch(
         Transcript.Call call,
@@ -45,7 +45,7 @@ record RecordedWatch(
         return new RecordedWatch(call, request, created, micros, List.copyOf(events), seen);
     }
 
-    /** What it was told up to {@code revision}. */
+    /** Returns this watch with only the events up to {@code revision}. */
     RecordedWatch upTo(long revision) {
         return new RecordedWatch(
                 call,
@@ -58,7 +58,10 @@ record RecordedWatch(
                 Math.min(seenRevision, revision));
     }
 
-    /** What it was told after {@code revision}, as if its client had listed then, and watched from there. */
+    /**
+     * Returns this watch with only the events after {@code revision}, as if the client had listed at that revision and
+     * watched from there.
+     */
     RecordedWatch after(long revision) {
         return new RecordedWatch(
                 call,

@@ -15,9 +15,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The order in which a transcript is replayed: by the revisions that the responses carry, each revision's writer first,
- * then by time. Revisions that no request made are those of leases that ran out; which lease it was follows from what
- * was attached to it, and how long it had.
+ * Orders the calls of a transcript for replay: by the revision in their responses, with the write that created a
+ * revision first, and then by time. A revision that no request created belongs to a lease expiry; the lease is inferred
+ * from the attached keys and the deadlines.
  */
 final class ReplayPlan {
     private final List<Step> steps = new ArrayList<>();
@@ -71,7 +71,7 @@ final class ReplayPlan {
                 || (op.hasResponseDeleteRange() && op.getResponseDeleteRange().getDeleted() > 0);
     }
 
-    // leases that ran out
+    // Lease expiries
 
     private void addExpiries() {
         steps.sort(Step.ORDER);

@@ -19,7 +19,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** A watch of a recording, opened again. Thread-safe: responses come on the channel's threads. */
+/** The replay of one recorded watch. Thread-safe, because responses arrive on the channel's threads. */
 final class ReplayedWatch implements StreamObserver<WatchResponse>, AutoCloseable {
     private static final long ASK_AGAIN_MILLIS = 100;
     private static final int ALL_WATCHES = -1;
@@ -34,7 +34,11 @@ final class ReplayedWatch implements StreamObserver<WatchResponse>, AutoCloseabl
     private boolean closing;
     private @Nullable Throwable failure;
 
-    /** @param request the recorded one, as it is to be sent */
+    /**
+     * Opens the watch.
+     *
+     * @param request the recorded request, translated for the replayed cluster
+     */
     @SuppressWarnings("this-escape") // the stub calls back only after the constructor's last line sent something
     ReplayedWatch(RecordedWatch recorded, WatchCreateRequest request, Channel channel) {
         this.recorded = recorded;
@@ -52,12 +56,12 @@ final class ReplayedWatch implements StreamObserver<WatchResponse>, AutoCloseabl
         return recorded;
     }
 
-    /** Waits for the answer to the create request. */
+    /** Waits for the response to the create request. */
     void awaitCreated(Duration limit) {
         await(limit, () -> !responses.isEmpty(), () -> {});
     }
 
-    /** Waits until everything up to {@code revision} has come. */
+    /** Waits until all events up to {@code revision} have arrived. */
     void awaitRevision(long revision, Duration limit) {
         await(limit, () -> seenRevision >= revision, this::askForProgress);
     }
@@ -68,7 +72,10 @@ final class ReplayedWatch implements StreamObserver<WatchResponse>, AutoCloseabl
                 .build());
     }
 
-    /** etcd does not remember a request for progress that comes too early, so it is made again. */
+    /**
+     * Waits until {@code reached} holds, running {@code ask} repeatedly, because etcd drops a progress request that
+     * arrives too early.
+     */
     private void await(Duration limit, BooleanSupplier reached, Runnable ask) {
         long deadline = System.nanoTime() + limit.toNanos();
         lock.lock();
@@ -99,7 +106,7 @@ final class ReplayedWatch implements StreamObserver<WatchResponse>, AutoCloseabl
         }
     }
 
-    /** All events that came, in order. */
+    /** Returns all received events, in order. */
     List<Event> events() {
         lock.lock();
         try {
@@ -125,7 +132,7 @@ final class ReplayedWatch implements StreamObserver<WatchResponse>, AutoCloseabl
         lock.lock();
         try {
             responses.add(response);
-            // a progress message for all watches, or events: both say that nothing older is to come
+            // A progress notification for the whole stream guarantees that no older event will follow.
             if (response.getWatchId() == ALL_WATCHES && response.getEventsCount() == 0) {
                 seenRevision = Math.max(seenRevision, response.getHeader().getRevision());
             }

@@ -4,26 +4,27 @@ import com.google.protobuf.Message;
 import java.util.Comparator;
 
 /**
- * Something to do in a replay, at the revision at which it happened in the recording.
+ * One step of a replay, placed at the revision at which it happened in the recording.
  *
- * @param revision the store's, after the step
- * @param makesRevision whether the step itself made that revision, so that all others of the same revision follow it
- * @param micros when it was answered, which orders the others
+ * @param revision the store's revision after the step
+ * @param makesRevision whether this step created that revision, in which case it precedes the other steps at that
+ *     revision
+ * @param micros the time of the response, which orders the other steps
  */
 record Step(long revision, boolean makesRevision, long micros, Action action) {
     static final Comparator<Step> ORDER = Comparator.comparingLong(Step::revision)
             .thenComparing(step -> !step.makesRevision())
             .thenComparingLong(Step::micros);
 
-    /** What to do. */
+    /** The action of a step. */
     sealed interface Action {}
 
     /** A call with one request and one response. */
     record Unary(Transcript.Call call, UnaryMethod method, Message request, Message response) implements Action {}
 
-    /** A stream of watches opens. */
+    /** Opens a watch stream. */
     record OpenWatch(RecordedWatch watch) implements Action {}
 
-    /** A lease ran out; {@code recordedLease} is its id in the recording. */
+    /** The expiry of a lease. {@code recordedLease} is its id in the recording. */
     record Expire(long recordedLease) implements Action {}
 }

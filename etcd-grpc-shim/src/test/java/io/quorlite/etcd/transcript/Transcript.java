@@ -15,21 +15,21 @@ import java.util.regex.Pattern;
 import java.util.zip.GZIPInputStream;
 
 /**
- * Recorded gRPC traffic: one JSON object a line with the microseconds since the recording began, the call's number, its
- * method, what happened, and the message in base64.
+ * Recorded gRPC traffic. The file has one JSON object per line, with the microseconds since the recording began, the
+ * call number, the method, the kind of entry, and the message in base64.
  */
 public record Transcript(List<Call> calls) {
     private static final Pattern LINE = Pattern.compile(
             "\\{\"t\":(\\d+),\"call\":(\\d+),\"method\":\"([^\"]*)\",\"kind\":\"(\\w+)\",\"data\":\"(.*)\"}");
 
-    /** One message or mark of a call. */
+    /** One message or lifecycle event of a call. */
     public record Entry(long micros, String kind, String data) {
         public byte[] message() {
             return Base64.getDecoder().decode(data);
         }
     }
 
-    /** A call from its opening to its end. */
+    /** One call with all its entries, from start to end. */
     public record Call(int number, String method, List<Entry> entries) {
         public List<Entry> ofKind(String kind) {
             return entries.stream().filter(entry -> entry.kind().equals(kind)).toList();

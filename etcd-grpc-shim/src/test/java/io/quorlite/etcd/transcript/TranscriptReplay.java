@@ -20,11 +20,12 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Sends a recorded client's requests to a cluster with an empty store and compares all that comes back with the
- * recording, but for what differs by nature (see {@link Leveller}): responses one by one, and of each watch the events
- * up to where the recorded client is known to have listened. Calls go to the endpoints in turn, one after the other. A
- * lease that ran out in the recording is revoked at that point, which is the same to all others. Single use, one
- * thread.
+ * Replays a recorded client's requests against an empty cluster and compares the results with the recording, after
+ * normalizing them with {@link Leveller}. It compares every response, and each watch's events as far as the recorded
+ * client is known to have received them.
+ *
+ * <p>Calls are sent one at a time, round-robin across the endpoints. A lease that expired in the recording is revoked
+ * at the same point, which looks the same to other clients. Single use, not thread-safe.
  */
 public final class TranscriptReplay implements AutoCloseable {
     private static final Duration WATCH_LIMIT = Duration.ofSeconds(60);
@@ -40,12 +41,12 @@ public final class TranscriptReplay implements AutoCloseable {
     private long revision = 1;
 
     /**
-     * What a replay found.
+     * The result of a replay.
      *
-     * @param calls how many calls were made and compared
-     * @param watches how many watches were opened
-     * @param events how many events of theirs were compared
-     * @param differences from the recording, each as readable text
+     * @param calls the number of calls made and compared
+     * @param watches the number of watches opened
+     * @param events the number of watch events compared
+     * @param differences the differences from the recording, as readable text
      */
     public record Report(int calls, int watches, int events, List<String> differences) {
         @Override
@@ -56,9 +57,9 @@ public final class TranscriptReplay implements AutoCloseable {
     }
 
     /**
-     * A cluster that was restored from a backup of the one before.
+     * A cluster that was restored from a backup of the previous cluster.
      *
-     * @param revision its first one, at which it has what the other had at last
+     * @param revision its first revision, at which it has the previous cluster's final data
      */
     public record Restored(List<String> endpoints, long revision) {}
 
@@ -81,8 +82,8 @@ public final class TranscriptReplay implements AutoCloseable {
     }
 
     /**
-     * The same on a cluster that is lost when it is at {@code lost}, and on the one that takes its place from then on.
-     * Whoever watched lists again, and watches from there.
+     * Replays a transcript across a restore. At revision {@code lost} it calls {@code restoration} and continues on the
+     * restored cluster. Watches that were open are recreated from the next revision.
      */
     public Report run(Transcript transcript, long lost, Callable<Restored> restoration) throws Exception {
         List<Step> steps = ReplayPlan.of(transcript);
@@ -124,11 +125,11 @@ public final class TranscriptReplay implements AutoCloseable {
         return endpoints.get(calls % endpoints.size());
     }
 
-    // calls
+    // Unary calls
 
     private void call(Step.Unary unary) {
         if (unary.request() instanceof CompactionRequest) {
-            awaitWatches(); // what a compaction takes away must have been seen before, as it was in the recording
+            awaitWatches(); // watches must receive their events before the compaction, as in the recording
         }
         String where = unary.call().method() + ", call " + unary.call().number();
         Message answer;
@@ -159,7 +160,10 @@ public final class TranscriptReplay implements AutoCloseable {
         }
     }
 
-    /** Sizes, indexes and versions are a server's own; a follower's revision may be behind. */
+    /**
+     * Compares only the errors and the revision, because sizes, indexes and versions are specific to a server. A
+     * follower's revision may lag.
+     */
     private void compareStatus(String where, StatusResponse recorded, StatusResponse replayed) {
         if (!replayed.getErrorsList().equals(recorded.getErrorsList())) {
             differences.add(where, "  + errors " + replayed.getErrorsList());
@@ -171,7 +175,7 @@ public final class TranscriptReplay implements AutoCloseable {
         }
     }
 
-    // watches
+    // Watches
 
     private void open(RecordedWatch recorded) {
         ReplayedWatch watch = new ReplayedWatch(
@@ -198,7 +202,7 @@ public final class TranscriptReplay implements AutoCloseable {
     private void compareCreated(String where, ReplayedWatch watch) {
         WatchResponse recorded = Leveller.recorded(watch.recorded().created());
         WatchResponse replayed = leveller.replayed(watch.created());
-        if (endpoints.size() > 1) { // a follower may be behind
+        if (endpoints.size() > 1) { // a follower may lag
             recorded = recorded.toBuilder().clearHeader().build();
             replayed = replayed.toBuilder().clearHeader().build();
         }
@@ -222,7 +226,8 @@ public final class TranscriptReplay implements AutoCloseable {
     }
 
     /**
-     * What holds for every stream, recorded or not: revisions rise, are not split, and no header is behind its events.
+     * Checks the invariants of any watch stream: revisions increase, no revision is split across responses, and no
+     * header revision is below that of its events.
      */
     private void checkResponses(String where, List<WatchResponse> responses) {
         long before = 0;

@@ -13,7 +13,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The replay itself, tried on what was recorded: etcd must agree with etcd. */
+/** Validates the replay itself: replaying the recording against a real etcd must find no differences. */
 @RealTime
 @SafetyVerdict
 @SingleJdk
@@ -39,7 +39,7 @@ class TranscriptReplayTest {
     }
 
     @Test
-    void placesWhatNoRequestMadeWhereLeasesRanOut() throws Exception {
+    void infersLeaseExpiriesForRevisionsWithoutRequest() throws Exception {
         Transcript transcript = Transcript.ofResource("/transcripts/kube-apiserver-1.36.2.jsonl.gz");
 
         List<Step> steps = ReplayPlan.of(transcript);

@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 
-/** A method with one request and one response: how its messages are read, and how it is called. */
+/** A unary gRPC method, with the parsers for its messages and the stub that calls it. */
 record UnaryMethod(Message request, Message response, BiFunction<Channel, Message, Message> stub) {
     private static final long DEADLINE_SECONDS = 60;
 

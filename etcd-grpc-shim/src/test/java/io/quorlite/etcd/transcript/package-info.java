@@ -1,4 +1,4 @@
-/** Recorded traffic of etcd clients, and its replay against any server that speaks etcd's protocol. */
+/** Recorded traffic of etcd clients, and its replay against any server that implements etcd's protocol. */
 @NullMarked
 package io.quorlite.etcd.transcript;
 
