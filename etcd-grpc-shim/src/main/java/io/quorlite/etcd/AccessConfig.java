@@ -8,14 +8,16 @@ import javax.naming.ldap.LdapName;
 import javax.naming.ldap.Rdn;
 
 /**
- * How clients of an {@link EtcdServer} say who they are, once they have to: by a password, with a token from then on, or by
- * a certificate.
+ * The authentication settings of an {@link EtcdServer}, which apply while authentication is enabled. A client
+ * authenticates with a certificate, or exchanges a password for a token.
  *
- * @param tokens how who has given a password is known from then on
- * @param bcryptCost etcd's {@code --bcrypt-cost}: how much work it is to try a password; each step doubles it
- * @param holders in whose name a client calls who shows this certificate and no token; etcd's {@code --client-cert-auth}
- * @param socketsAreTrusted whether clients on Unix sockets, who show no token, may everything, as the sockets' permissions
- *     let them in
+ * @param tokens the kind of token that is issued after a password login
+ * @param bcryptCost the bcrypt cost factor, 4 to 31, like etcd's {@code --bcrypt-cost}; each step doubles the work to
+ *     check a password
+ * @param holders maps a client certificate to the caller of requests that carry no token, like etcd's
+ *     {@code --client-cert-auth}
+ * @param socketsAreTrusted whether Unix socket clients that send no token have all permissions, so that only the
+ *     socket's file permissions restrict access
  */
 public record AccessConfig(
         TokenSettings tokens, int bcryptCost, Function<X509Certificate, Caller> holders, boolean socketsAreTrusted) {
@@ -28,7 +30,10 @@ public record AccessConfig(
         }
     }
 
-    /** The user whose name is the certificate's common name; nobody where it has none. */
+    /**
+     * Returns the user named by the certificate's common name (CN), or {@code Caller.NOBODY} if the certificate has no
+     * CN.
+     */
     public static Caller commonName(X509Certificate certificate) {
         try {
             return new LdapName(certificate.getSubjectX500Principal().getName())

@@ -29,14 +29,17 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one door for clients' calls: it knows whom a call comes from, and refuses it where {@link CallRules} says so. What
- * depends on the request the store refuses, if it is asked in the caller's name: by the {@link StoreClient} given here, and
- * never by the {@link Datastore} itself. Where nobody has to say who they are it does nothing, but for those who do: this
- * member may be the last to hear that they have to. Thread-safe.
+ * Authenticates every client call and rejects it if {@link CallRules} forbids it.
+ *
+ * <p>The store checks the permissions that depend on the request. Services must therefore use the caller's
+ * {@link StoreClient} from this class, never the {@link Datastore} directly.
+ *
+ * <p>While authentication is disabled, calls pass unchecked. A token is still looked up first, because this member may
+ * not yet have applied the entry that enabled authentication. Thread-safe.
  */
 final class AccessGate implements ServerInterceptor {
     private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
-    /** Of calls that came over HTTP. */
+    /** The header that carries the token of a JSON-over-HTTP call. */
     private static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
@@ -44,7 +47,7 @@ final class AccessGate implements ServerInterceptor {
 
     private static final Context.Key<StoreClient> CLIENT = Context.key("store-client");
 
-    /** Set where a call shows a token that nobody knows, and is served all the same. */
+    /** Set if a call is served although its token is unknown. */
     private static final Context.Key<Boolean> STRANGE = Context.key("strange-token");
 
     private final Datastore store;
@@ -59,23 +62,26 @@ final class AccessGate implements ServerInterceptor {
         this.nobody = store.client(Caller.NOBODY);
     }
 
-    /** With etcd's tokens. */
+    /** Creates a gate with the default settings and etcd's simple tokens. */
     AccessGate(Datastore store) {
         this(store, AccessConfig.DEFAULT, CallerTokens.simple(store.logins()));
     }
 
-    /** The store in the name of the call that is served on this thread; to be asked for where its request has come in. */
+    /**
+     * Returns the store client for the caller of the current gRPC call. Must be called on the thread that received the
+     * request.
+     */
     StoreClient store() {
         StoreClient named = CLIENT.get();
         return named == null ? nobody : named;
     }
 
-    /** Watches in the name of the call that is served on this thread. */
+    /** Opens a watch stream for the caller of the current gRPC call. */
     WatchStream watch(WatchSink sink) {
         return STRANGE.get() == null ? store().watch(sink) : new RefusedWatches(sink, store::revision);
     }
 
-    /** {@code service} behind this door. */
+    /** Wraps {@code service} with this interceptor. Fails if one of its methods has no entry in {@link CallRules}. */
     BindableService guard(BindableService service) {
         ServerServiceDefinition definition = ServerInterceptors.intercept(service.bindService(), this);
         definition.getMethods().stream()
@@ -131,7 +137,7 @@ final class AccessGate implements ServerInterceptor {
         return new ServerCall.Listener<>() {};
     }
 
-    /** As long as a client says something in a stream, it uses the token that it opened it with. */
+    /** Wraps the listener of a client stream so that each incoming message renews the token that opened the stream. */
     private <Q> ServerCall.Listener<Q> using(String token, ServerCall<Q, ?> call, ServerCall.Listener<Q> served) {
         return call.getMethodDescriptor().getType().clientSendsOneMessage()
                 ? served
@@ -144,7 +150,11 @@ final class AccessGate implements ServerInterceptor {
                 };
     }
 
-    /** @param found is done */
+    /**
+     * Starts or rejects the call according to the result of the token lookup.
+     *
+     * @param found the token lookup, which must be complete
+     */
     private <Q, R> ServerCall.Listener<Q> begin(
             CallRules rule,
             CompletableFuture<Optional<Caller>> found,
@@ -168,7 +178,7 @@ final class AccessGate implements ServerInterceptor {
                 : refuse(call, StatusMapper.INVALID_TOKEN);
     }
 
-    /** The call begins when this member knows all tokens that were there when it came. */
+    /** Defers the call until the token lookup completes, which may wait for this member to catch up with the log. */
     private static <Q> ServerCall.Listener<Q> await(
             CompletableFuture<?> found, ServerCall<Q, ?> call, Supplier<ServerCall.Listener<Q>> serving) {
         LateCall<Q> late = new LateCall<>();

@@ -14,12 +14,12 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The alarms of etcd's Maintenance service: all members', as a client of etcd expects them from any. One that a member
- * raises by itself ends by itself, too: who clears it is answered as by etcd, and sees it again if its reason is still there.
- * Thread-safe.
+ * The Alarm RPC of etcd's Maintenance service. As in etcd, every member reports the alarms of all members. An alarm
+ * that a member raises automatically is also cleared automatically. If a client clears such an alarm, it gets etcd's
+ * response, but the alarm reappears while its cause persists. Thread-safe.
  */
 final class AlarmService {
-    /** {@code etcdctl} waits for five. */
+    /** The longest wait for the leader. Shorter than the 5 s timeout of {@code etcdctl}. */
     private static final int LEADER_SECONDS_MAX = 2;
 
     private final Datastore store;
@@ -41,7 +41,10 @@ final class AlarmService {
         }
     }
 
-    /** Where the leader answers, what is known here is of now; else it is what there is to be known in trouble. */
+    /**
+     * Tries to catch up with the leader so that the alarms are current. Completes normally without a leader too, and
+     * the local alarms are then reported.
+     */
     private CompletableFuture<?> known() {
         gate.store().rights().requireUser();
         return store.system()
@@ -83,7 +86,7 @@ final class AlarmService {
                 : store.alarms().clear(alarm).thenApply(known -> known ? List.of(alarm) : List.of());
     }
 
-    /** Null for one of no type that there is. */
+    /** Returns the alarm that the request names, or null if its type is NONE or unknown. */
     private static @Nullable Alarm alarm(AlarmRequest request) {
         Alarm.Type type = type(request.getAlarm());
         return type == null ? null : new Alarm(request.getMemberID(), type);
@@ -115,7 +118,7 @@ final class AlarmService {
                 .build();
     }
 
-    /** As etcd's status has them. */
+    /** Returns the alarms as text, in the format of etcd's status response. */
     List<String> words() {
         return store.alarms().all().stream()
                 .map(alarm -> (alarm.memberId() == 0 ? "" : "memberID:" + Long.toUnsignedString(alarm.memberId()) + " ")

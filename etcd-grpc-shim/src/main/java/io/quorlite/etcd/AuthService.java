@@ -67,9 +67,9 @@ final class AuthService extends AuthGrpc.AuthImplBase {
     }
 
     /**
-     * The same with a password that has to be hashed before.
+     * Hashes the password, then applies the change that is built from the hash.
      *
-     * @param password null for none
+     * @param password null if the user has no password
      */
     private <R> void change(
             Function<@Nullable String, AuthChange> change,
@@ -80,7 +80,7 @@ final class AuthService extends AuthGrpc.AuthImplBase {
             change(change.apply(null), client, reply);
             return;
         }
-        var accounts = gate.store().accounts(); // here, as the call is known on this thread
+        var accounts = gate.store().accounts(); // get it now: the caller is known only on this thread
         StatusMapper.REPLIES.send(
                 client,
                 () -> passwords.hash(password).thenCompose(hash -> accounts.change(change.apply(hash))),
@@ -165,7 +165,7 @@ final class AuthService extends AuthGrpc.AuthImplBase {
                 header -> AuthUserDeleteResponse.newBuilder().setHeader(header).build());
     }
 
-    /** An empty one is none that could be shown. */
+    /** Changes a user's password. An empty password disables password login for the user. */
     @Override
     public void userChangePassword(
             AuthUserChangePasswordRequest request, StreamObserver<AuthUserChangePasswordResponse> client) {
@@ -263,7 +263,7 @@ final class AuthService extends AuthGrpc.AuthImplBase {
                         .build());
     }
 
-    /** Ends the comparisons that are under way. */
+    /** Stops the password checks that are in progress. */
     void stop() {
         passwords.stop();
     }

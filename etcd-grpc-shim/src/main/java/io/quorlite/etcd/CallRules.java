@@ -8,19 +8,22 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Who may make which call where users have to say who they are: all of it in this table. A call that is not in it is made
- * by nobody, as no server with such a service starts.
+ * The authorization rule of each gRPC method, which applies while authentication is enabled. Every method must be in
+ * the table; otherwise the server does not start.
  */
 enum CallRules {
-    /** Whoever reaches the port. */
+    /** Any client, authenticated or not. */
     ANYBODY,
-    /** Every user. */
+    /** Any authenticated user. */
     USERS,
-    /** Users with the role root. */
+    /** Users with the root role. */
     ROOT,
-    /** Depends on what is asked for: on the keys, mostly. The store looks at it, in the name of whoever calls. */
+    /** Depends on the request, usually on its keys. The store checks the caller's permissions. */
     BY_REQUEST,
-    /** The same, also for who shows a token that is not known: the answer to each watch says so. */
+    /**
+     * Like {@link #BY_REQUEST}, but a stream with an unknown token is accepted, and each of its watches is rejected
+     * instead.
+     */
     WATCH;
 
     private static final Map<String, CallRules> TABLE = Map.ofEntries(
@@ -32,7 +35,7 @@ enum CallRules {
             entry("etcdserverpb.KV/Compact", ROOT),
             entry("etcdserverpb.Watch/Watch", WATCH),
             entry("etcdserverpb.Lease/LeaseGrant", USERS),
-            entry("etcdserverpb.Lease/LeaseRevoke", BY_REQUEST), // by the keys on the lease, as the next three
+            entry("etcdserverpb.Lease/LeaseRevoke", BY_REQUEST), // depends on the lease's keys, as do the next three
             entry("etcdserverpb.Lease/LeaseKeepAlive", BY_REQUEST),
             entry("etcdserverpb.Lease/LeaseTimeToLive", BY_REQUEST),
             entry("etcdserverpb.Lease/LeaseLeases", BY_REQUEST),
@@ -41,7 +44,7 @@ enum CallRules {
             entry("etcdserverpb.Cluster/MemberUpdate", ROOT),
             entry("etcdserverpb.Cluster/MemberPromote", ROOT),
             entry("etcdserverpb.Cluster/MemberList", USERS),
-            entry("etcdserverpb.Maintenance/Alarm", BY_REQUEST), // every user may see them, root set and clear them
+            entry("etcdserverpb.Maintenance/Alarm", BY_REQUEST), // any user may list; only root may raise and clear
             entry("etcdserverpb.Maintenance/Status", USERS),
             entry("etcdserverpb.Maintenance/Defragment", ROOT),
             entry("etcdserverpb.Maintenance/Hash", ROOT),
@@ -54,14 +57,14 @@ enum CallRules {
             entry("etcdserverpb.Auth/AuthDisable", ROOT),
             entry("etcdserverpb.Auth/AuthStatus", ROOT),
             entry("etcdserverpb.Auth/UserAdd", ROOT),
-            entry("etcdserverpb.Auth/UserGet", BY_REQUEST), // root, and the user whom it is about
+            entry("etcdserverpb.Auth/UserGet", BY_REQUEST), // root, or the user itself
             entry("etcdserverpb.Auth/UserList", ROOT),
             entry("etcdserverpb.Auth/UserDelete", ROOT),
             entry("etcdserverpb.Auth/UserChangePassword", ROOT),
             entry("etcdserverpb.Auth/UserGrantRole", ROOT),
             entry("etcdserverpb.Auth/UserRevokeRole", ROOT),
             entry("etcdserverpb.Auth/RoleAdd", ROOT),
-            entry("etcdserverpb.Auth/RoleGet", BY_REQUEST), // root, and users that have the role
+            entry("etcdserverpb.Auth/RoleGet", BY_REQUEST), // root, or users that have the role
             entry("etcdserverpb.Auth/RoleList", ROOT),
             entry("etcdserverpb.Auth/RoleDelete", ROOT),
             entry("etcdserverpb.Auth/RoleGrantPermission", ROOT),
@@ -80,12 +83,16 @@ enum CallRules {
             entry("grpc.reflection.v1.ServerReflection/ServerReflectionInfo", ANYBODY),
             entry("grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo", ANYBODY));
 
-    /** The methods of a service, whose name has its package before it. */
+    /** Returns the full method names of a service, given the service's fully qualified name. */
     static Stream<String> methodsOf(String service) {
         return TABLE.keySet().stream().filter(method -> method.startsWith(service + "/"));
     }
 
-    /** @throws AuthException if a caller with these rights may not make such a call, whatever it asks for */
+    /**
+     * Checks the permissions that do not depend on the request.
+     *
+     * @throws AuthException if a caller with these permissions may not call the method
+     */
     void require(Rights rights) {
         switch (this) {
             case USERS -> rights.requireUser();
@@ -94,7 +101,7 @@ enum CallRules {
         }
     }
 
-    /** @param method with its package and service */
+    /** Returns the rule for a method, given as {@code package.Service/Method}. */
     static CallRules of(String method) {
         CallRules rule = TABLE.get(method);
         if (rule == null) {

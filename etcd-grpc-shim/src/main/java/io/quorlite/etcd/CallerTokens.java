@@ -5,18 +5,27 @@ import io.quorlite.datastore.Logins;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** How a user is known from call to call once the password was right. Thread-safe; nothing blocks. */
+/** Issues and resolves the tokens that identify a user after a password login. Thread-safe and non-blocking. */
 interface CallerTokens {
-    /** @param revision of users and roles at which the password was right */
+    /**
+     * Issues a token for a user whose password has been verified.
+     *
+     * @param revision the auth revision at which the password was verified
+     */
     CompletableFuture<String> begin(String user, long revision);
 
-    /** Whose token it is, also where another member made it a moment ago; mostly known at once. */
+    /**
+     * Returns the token's owner, or empty if the token is invalid. Also finds a token that another member has just
+     * issued. Usually completes immediately.
+     */
     CompletableFuture<Optional<Caller>> find(String token);
 
-    /** A call that came with the token goes on, and its client is there. */
+    /** Records activity on a stream that was opened with the token, so that the token does not expire as idle. */
     void used(String token);
 
-    /** etcd's simple tokens: random, and kept by every member while they are used. */
+    /**
+     * Returns an implementation of etcd's simple tokens: random strings that every member stores while they are in use.
+     */
     static CallerTokens simple(Logins logins) {
         return new CallerTokens() {
             @Override

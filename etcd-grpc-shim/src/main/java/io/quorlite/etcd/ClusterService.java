@@ -26,11 +26,12 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * etcd's Cluster service. A member that is added before it runs is in the list without a name, as in etcd, but in no majority:
- * it joins the group when it answers. So more may be added at a time than etcd takes. Thread-safe.
+ * etcd's Cluster service. As in etcd, a member that has been added but not started is listed without a name. Unlike in
+ * etcd, it does not count towards the quorum: it joins the Raft group only after it responds. More members can
+ * therefore be added at once than etcd allows. Thread-safe.
  */
 final class ClusterService extends ClusterGrpc.ClusterImplBase {
-    /** The revision of a header that has none: membership is not part of the key space. */
+    /** The revision in response headers. Membership is not part of the key space and has no revision. */
     private static final long NO_REVISION = 0;
 
     private final Datastore store;
@@ -82,7 +83,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
                         .setHeader(mapper.header(NO_REVISION))
                         .addAllMembers(members.stream()
                                 .filter(member ->
-                                        member.getID() != request.getID()) // if it is this one, it hears no more
+                                        member.getID() != request.getID()) // a member never learns of its own removal
                                 .toList())
                         .build());
     }
@@ -126,7 +127,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
                         .asRuntimeException());
     }
 
-    /** Refuses in etcd's words what was not done. */
+    /** Throws etcd's error for the outcome, unless the change succeeded. */
     private static void require(MemberOutcome outcome, boolean learner) {
         Status refusal = switch (outcome) {
             case DONE -> Status.OK;
@@ -152,12 +153,12 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
         }
     }
 
-    /** etcd's code for it is this one. */
+    /** Returns etcd's "not enough started members" error, which etcd also sends with the code UNKNOWN. */
     private static Status notEnough() {
         return Status.UNKNOWN.withDescription("etcdserver: re-configuration failed due to not enough started members");
     }
 
-    /** By id, as in etcd. */
+    /** Returns the current and the expected members, sorted by ID as in etcd. */
     private List<Member> members() {
         Stream<Member> there = store.members().stream()
                 .map(member -> Member.newBuilder()

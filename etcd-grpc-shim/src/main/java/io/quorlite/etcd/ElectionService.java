@@ -18,9 +18,12 @@ import io.quorlite.turns.Line;
 import io.quorlite.turns.Place;
 import io.quorlite.turns.Turn;
 
-/** etcd's Election service: whoever has the first place in the line of a name leads, and says what he likes. Thread-safe. */
+/**
+ * etcd's Election service. The first candidate in the queue for a name is the leader and can proclaim a value.
+ * Thread-safe.
+ */
 final class ElectionService extends ElectionGrpc.ElectionImplBase {
-    /** The method whose calls wait. */
+    /** The gRPC method whose calls may wait indefinitely. */
     static final String WAITING = "v3electionpb.Election/Campaign";
 
     private final ProtoMapper mapper;

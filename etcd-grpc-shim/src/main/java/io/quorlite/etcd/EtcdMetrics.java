@@ -20,11 +20,11 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The store's figures under the names, types and labels of etcd's metrics, which dashboards and alerts ask for. What is
- * not measured here is not there. Thread-safe.
+ * Renders the store's metrics with etcd's metric names, types and labels, so that existing dashboards and alerts work.
+ * etcd metrics that Quorlite does not measure are omitted. Thread-safe.
  */
 final class EtcdMetrics {
-    /** gRPC's codes as Go spells them, by number. */
+    /** The names of gRPC status codes in Go's spelling, indexed by code. */
     private static final List<String> CODES = List.of(
             "OK",
             "Canceled",
@@ -50,7 +50,11 @@ final class EtcdMetrics {
     private final String clusterVersion;
     private final AtomicReference<@Nullable CompletableFuture<HttpReply>> underWay = new AtomicReference<>();
 
-    /** @param clusterVersion of three numbers */
+    /**
+     * Creates the renderer.
+     *
+     * @param clusterVersion the cluster version as major.minor.patch
+     */
     EtcdMetrics(Datastore store, CallCounts calls, String version, String clusterVersion) {
         this.store = store;
         this.calls = calls;
@@ -59,8 +63,8 @@ final class EtcdMetrics {
     }
 
     /**
-     * Renders the metrics beside the threads that serve clients, as it takes a millisecond or more. Who asks meanwhile
-     * gets the same answer.
+     * Renders the metrics off the event loops, because rendering takes a millisecond or more. Concurrent callers share
+     * one response.
      */
     CompletableFuture<HttpReply> answer() {
         CompletableFuture<HttpReply> mine = new CompletableFuture<>();

@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves a {@link Datastore} as etcd v3: gRPC, the HTTP probes and metrics, on the same addresses. It does not own the store.
- * Thread-safe.
+ * Serves a {@link Datastore} through the etcd v3 API: gRPC, the HTTP probes and metrics, all on the same addresses.
+ * Stopping the server does not close the store. Thread-safe.
  */
 public final class EtcdServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(EtcdServer.class);
@@ -36,7 +36,13 @@ public final class EtcdServer implements AutoCloseable {
         this.server = server;
     }
 
-    /** Listens on the configured addresses; fails with the address that cannot be had, and leaves nothing behind. */
+    /**
+     * Starts a server on the configured addresses. If startup fails, all resources are released.
+     *
+     * @param store the store to serve, which the caller still has to close
+     * @param config the server's settings
+     * @throws IOException if an address cannot be bound; the message names the address
+     */
     public static EtcdServer start(Datastore store, EtcdServerConfig config) throws IOException {
         ClientLimits clients = config.clientLimits();
         ReplicationView replication = new ReplicationView(
@@ -57,32 +63,36 @@ public final class EtcdServer implements AutoCloseable {
         return new EtcdServer(services, calls, answers, server, clients);
     }
 
-    /** What it counts of clients' calls, as the metrics have it. */
+    /** Returns the counters of client calls that the metrics endpoint reports. */
     public CallCounts calls() {
         return calls;
     }
 
-    /** What all clients together may take. */
+    /** Returns the resource limits that all clients share. */
     public ClientLimits clientLimits() {
         return limits;
     }
 
-    /** Connections of TCP that are being served. */
+    /** Returns the number of TCP connections that are being served. */
     public int connections() {
         return server.connections();
     }
 
-    /** Answers that clients have yet to take. */
+    /** Returns the size in bytes of the responses that clients have not read yet. */
     public long unreadBytes() {
         return answers.bytes();
     }
 
-    /** Events that wait for the clients of watches. */
+    /** Returns the size in bytes of the events that are queued for watch clients. */
     public long queuedWatchBytes() {
         return services.queuedWatchBytes();
     }
 
-    /** The TCP port listened on, the first if there are several; useful where the configuration left it open. */
+    /**
+     * Returns the first TCP port that the server listens on. Useful if the configured port was 0.
+     *
+     * @throws IllegalStateException if the server has no TCP address
+     */
     public int port() {
         return addresses().stream()
                 .filter(InetSocketAddress.class::isInstance)
@@ -91,19 +101,23 @@ public final class EtcdServer implements AutoCloseable {
                 .orElseThrow(() -> new IllegalStateException("no TCP address among " + addresses()));
     }
 
-    /** The addresses listened on. */
+    /** Returns the addresses that the server listens on. */
     public List<SocketAddress> addresses() {
         return server.addresses();
     }
 
-    /** Answers etcd's HTTP probes and metrics for another server of this process; {@code uri} is a path, perhaps with a query. */
+    /**
+     * Handles a request for etcd's HTTP probes or metrics on behalf of another HTTP server in this process.
+     *
+     * @param method the HTTP method
+     * @param uri the request path, optionally with a query
+     */
     public CompletableFuture<ProbeReply> probe(String method, String uri) {
         return server.probe(method, uri).thenApply(ProbeReply::of);
     }
 
     /**
-     * Stops: no new calls, streams are told, calls under way have two seconds. Blocks that long at most; stopping again
-     * does nothing.
+     * Stops the server: rejects new calls, closes streams, and waits up to two seconds for calls in flight. Idempotent.
      */
     public void stop() {
         server.stop();

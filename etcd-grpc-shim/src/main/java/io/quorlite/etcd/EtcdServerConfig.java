@@ -14,21 +14,22 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings of an {@link EtcdServer}; see {@link Builder} for the defaults.
+ * The immutable settings of an {@link EtcdServer}. See {@link Builder} for the defaults.
  *
  * @param listen TCP addresses, and Unix sockets as {@link java.net.UnixDomainSocketAddress}
- * @param version the etcd version reported, whose features are complete here
- * @param electionTimeout the store's; calls that ask for a leader are refused, and their streams end, after three of
- *     them without one, and not within the three seconds that etcd takes for it
- * @param requestBytesMax the largest write
- * @param concurrentStreamsMax streams a connection may have open at once
- * @param security mutual TLS on the TCP addresses; null for plain text
- * @param clients what all clients together may take of the process; null for what suits it when the server starts
- * @param watchProgressInterval how often a silent watch that wants it is told of progress, as etcd's {@code
- *     --watch-progress-notify-interval}; null for what the store was opened with
- * @param pageOrigins whose web pages may call methods with JSON over HTTP from their readers' browsers, such as {@code
- *     https://ui.example.org}, or {@code *} for all, as etcd's {@code --cors}
- * @param access how clients say who they are, once they have to
+ * @param version the etcd version to report; clients use it to decide which features are available
+ * @param electionTimeout the store's election timeout. After three election timeouts without a leader, but no sooner
+ *     than etcd's three seconds, calls that require a leader are rejected and their streams are closed
+ * @param requestBytesMax the size limit of a write request, in bytes
+ * @param concurrentStreamsMax the limit of open streams per connection
+ * @param security the mutual TLS settings for the TCP addresses, or null for plaintext
+ * @param clients the resource limits that all clients share, or null to derive them from the process's resources at
+ *     startup
+ * @param watchProgressInterval the interval of progress notifications for idle watches that request them, like etcd's
+ *     {@code --watch-progress-notify-interval}, or null to keep the store's setting
+ * @param pageOrigins the CORS origins that may call the JSON API, such as {@code https://ui.example.org}, or {@code *}
+ *     for all, like etcd's {@code --cors}
+ * @param access how clients authenticate while authentication is enabled
  */
 public record EtcdServerConfig(
         List<SocketAddress> listen,
@@ -41,7 +42,10 @@ public record EtcdServerConfig(
         @Nullable Duration watchProgressInterval,
         Set<String> pageOrigins,
         AccessConfig access) {
-    /** The newest etcd whose features are complete here; it switches an API server's watch-progress features on. */
+    /**
+     * The newest etcd version whose features are fully implemented. Reporting it enables the watch progress features of
+     * a Kubernetes API server.
+     */
     public static final String DEFAULT_VERSION = "3.6.8";
 
     public EtcdServerConfig {
@@ -58,7 +62,7 @@ public record EtcdServerConfig(
         }
     }
 
-    /** For no web pages. */
+    /** Creates settings with no CORS origins and the default authentication settings. */
     public EtcdServerConfig(
             List<SocketAddress> listen,
             String version,
@@ -81,7 +85,10 @@ public record EtcdServerConfig(
                 AccessConfig.DEFAULT);
     }
 
-    /** With the limits that suit the process, and the store's own interval of progress. */
+    /**
+     * Creates settings with client limits derived from the process, the store's watch progress interval, no CORS
+     * origins and the default authentication settings.
+     */
     public EtcdServerConfig(
             List<SocketAddress> listen,
             String version,
@@ -106,14 +113,19 @@ public record EtcdServerConfig(
         return clients == null ? ClientLimits.ofThisProcess() : clients;
     }
 
-    /** Who this server is and whom it believes, and the look at a client's certificate that follows. */
+    /**
+     * The mutual TLS settings of the server.
+     *
+     * @param identity the server's certificate and key, and the CAs that it trusts
+     * @param check an additional check of a client's certificate after chain validation
+     */
     public record Security(TlsIdentity identity, CertificateCheck check) {}
 
     private @Nullable ConnectionSecurity connectionSecurity() {
         return security == null ? null : new ConnectionSecurity(security.identity(), security.check());
     }
 
-    /** What of this the port has to know, whoever serves on it. */
+    /** Returns the settings that concern the listener rather than the services. */
     PortConfig port(ClientLimits limits) {
         return new PortConfig(
                 listen,
@@ -125,7 +137,7 @@ public record EtcdServerConfig(
                 pageOrigins);
     }
 
-    /** The version of the cluster as a whole: the reported one's first two numbers. */
+    /** Returns the cluster version: the major and minor numbers of the reported version, with patch level 0. */
     String clusterVersion() {
         String[] numbers = version.split("\\.", 3);
         return numbers[0] + "." + numbers[1] + ".0";
@@ -135,7 +147,11 @@ public record EtcdServerConfig(
         return new Builder();
     }
 
-    /** Collects settings; what is not set has the default shown at the field. Not thread-safe. */
+    /**
+     * A builder of {@link EtcdServerConfig}. At least one listen address is required. The defaults are
+     * {@link EtcdServerConfig#DEFAULT_VERSION}, an election timeout of 500 ms, 1.5 MiB per write request, 10,000
+     * streams per connection, plaintext and no CORS origins. Not thread-safe.
+     */
     public static final class Builder {
         private final List<SocketAddress> listen = new ArrayList<>();
         private String version = DEFAULT_VERSION;
@@ -179,31 +195,34 @@ public record EtcdServerConfig(
             return this;
         }
 
-        /** Mutual TLS on the TCP addresses; Unix sockets stay in plain text. */
+        /** Enables mutual TLS on the TCP addresses. Unix sockets stay in plaintext. */
         public Builder security(Security security) {
             this.security = security;
             return this;
         }
 
-        /** What all clients together may take of the process. */
+        /** Sets the resource limits that all clients share. */
         public Builder clients(ClientLimits clients) {
             this.clients = clients;
             return this;
         }
 
-        /** For all clients of the store, those of other servers too. */
+        /**
+         * Sets the interval of watch progress notifications. It applies to all clients of the store, including those of
+         * other servers.
+         */
         public Builder watchProgressInterval(Duration watchProgressInterval) {
             this.watchProgressInterval = watchProgressInterval;
             return this;
         }
 
-        /** Whose web pages may call methods from their readers' browsers; {@code *} for all. */
+        /** Sets the CORS origins that may call the JSON API; {@code *} allows all. */
         public Builder pageOrigins(Set<String> pageOrigins) {
             this.pageOrigins = pageOrigins;
             return this;
         }
 
-        /** How clients say who they are, once they have to. */
+        /** Sets how clients authenticate while authentication is enabled. */
         public Builder access(AccessConfig access) {
             this.access = access;
             return this;

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** A {@link Datastore} as etcd's clients know it: the services, the probes, the words of refusals. */
+/** etcd's gRPC services, HTTP probes and error mapping for a {@link Datastore}. */
 final class EtcdServices implements ServiceFamily {
     private final WatchService watches;
     private final MaintenanceService maintenance;
@@ -32,8 +32,10 @@ final class EtcdServices implements ServiceFamily {
     private final Map<String, PostedMethod> posts;
 
     /**
-     * @param calls what the server counts of these services
-     * @param watchBytesMax what may wait for the clients of watches, all together
+     * Creates the services.
+     *
+     * @param calls the server's call counters, for the metrics endpoint
+     * @param watchBytesMax the limit of queued events over all watch clients, in bytes
      */
     EtcdServices(
             Datastore store,
@@ -65,7 +67,7 @@ final class EtcdServices implements ServiceFamily {
                 new SessionHost(store.databases()::source, HostLimits.ofThisProcess()),
                 () -> {
                     StoreClient client = gate.store();
-                    return () -> client.rights().requireRoot(); // who may not any more hears it with the next call
+                    return () -> client.rights().requireRoot(); // checked on every SQL call, so revocation takes effect
                 },
                 StatusMapper::of);
         this.services = Stream.<BindableService>of(
@@ -90,8 +92,8 @@ final class EtcdServices implements ServiceFamily {
         this.posts = JsonPaths.of(services);
     }
 
-    /** The same under the name that tools of before 2023 ask for. */
-    @SuppressWarnings("deprecation") // for the name
+    /** Returns the v1alpha reflection service, which tools from before 2023 use. */
+    @SuppressWarnings("deprecation") // v1alpha is deprecated
     private static BindableService formerReflection() {
         return ProtoReflectionService.newInstance();
     }
@@ -137,7 +139,7 @@ final class EtcdServices implements ServiceFamily {
         auth.stop();
     }
 
-    /** Events that wait for the clients of watches. */
+    /** Returns the size in bytes of the events that are queued for watch clients. */
     long queuedWatchBytes() {
         return watches.queuedBytes();
     }

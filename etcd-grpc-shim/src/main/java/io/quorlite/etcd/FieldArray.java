@@ -10,8 +10,8 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes the array out of a message's field instead of copying it: a value is copied once less on its way in. A field
- * that shares its array with others, or is made of several, is copied. For one use.
+ * Extracts the backing array of a protobuf bytes field, which saves one copy of each incoming value. A field that
+ * shares its array or consists of several arrays is copied. An instance is used only once.
  */
 final class FieldArray extends ByteOutput {
     private byte @Nullable [] whole;

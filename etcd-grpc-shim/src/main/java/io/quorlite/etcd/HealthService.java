@@ -10,8 +10,7 @@ import io.quorlite.etcd.proto.health.HealthListRequest;
 import io.quorlite.etcd.proto.health.HealthListResponse;
 
 /**
- * gRPC's health protocol: the server as a whole serves as long as it answers; single services have no state of their
- * own.
+ * The gRPC health service. Reports the server as SERVING whenever it can respond; individual services have no status.
  */
 final class HealthService extends HealthGrpc.HealthImplBase {
     @Override
@@ -32,7 +31,7 @@ final class HealthService extends HealthGrpc.HealthImplBase {
         client.onCompleted();
     }
 
-    /** Says the status once and stays open, since it does not change before the server stops. */
+    /** Sends the status once and keeps the stream open, because the status does not change until the server stops. */
     @Override
     public void watch(HealthCheckRequest request, StreamObserver<HealthCheckResponse> client) {
         client.onNext(response(request.getService().isEmpty() ? ServingStatus.SERVING : ServingStatus.SERVICE_UNKNOWN));

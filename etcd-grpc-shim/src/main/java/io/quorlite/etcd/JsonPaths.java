@@ -8,14 +8,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Where etcd's clients call its methods with JSON over HTTP. */
+/** The HTTP paths of etcd's JSON API (its gRPC gateway). */
 final class JsonPaths {
-    /** From before version 3.4; clients find out which they need by trying, and etcd takes either. */
+    /** The path prefix from before etcd 3.4. Clients probe for the prefix to use, and etcd accepts both. */
     private static final String FORMER = "/v3beta/";
 
     private static final String CURRENT = "/v3/";
 
-    /** Methods by their paths, as etcd's schema has them. */
+    /** The gRPC method for each path, as in etcd's proto files. */
     private static final Map<String, String> PATHS = Map.ofEntries(
             Map.entry("kv/range", "etcdserverpb.KV/Range"),
             Map.entry("kv/put", "etcdserverpb.KV/Put"),
@@ -71,7 +71,7 @@ final class JsonPaths {
 
     private JsonPaths() {}
 
-    /** Those of {@code services}, by path. */
+    /** Returns the JSON endpoints of {@code services}, keyed by path. */
     static Map<String, PostedMethod> of(List<BindableService> services) {
         Map<String, PostedMethod> byName = new HashMap<>();
         for (BindableService service : services) {

@@ -17,8 +17,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tokens that say themselves whose they are, and are signed: the same claims as etcd's. No member keeps them. They hold
- * until they end, or until the user has another password. Thread-safe.
+ * Signed JSON Web Tokens with the same claims as etcd's. The tokens are not stored in the cluster. A token is valid
+ * until it expires or its user's password changes. Thread-safe.
  */
 final class JwtTokens implements CallerTokens {
     private static final String USER = "username";
@@ -26,7 +26,7 @@ final class JwtTokens implements CallerTokens {
     private static final String BEGIN = "nbf";
     private static final String END = "exp";
 
-    /** A signature takes longer to check than a small read does. */
+    /** The size limit of the cache of verified tokens. Verifying a signature costs more than a small read. */
     private static final int KNOWN_MAX = 1_000;
 
     private final JwtKey key;
@@ -54,7 +54,10 @@ final class JwtTokens implements CallerTokens {
         return CompletableFuture.completedFuture(key.sign(claims));
     }
 
-    /** A user this member has not heard of yet may be one all the same. */
+    /**
+     * Verifies the token, then waits for this member to reach the token's auth revision, because the user may have just
+     * been created.
+     */
     @Override
     public CompletableFuture<Optional<Caller>> find(String token) {
         Claims claims = claims(token);
@@ -63,7 +66,7 @@ final class JwtTokens implements CallerTokens {
                 : logins.reach(claims.user().since()).thenApply(reached -> Optional.of(claims.user()));
     }
 
-    /** It says itself how long it holds. */
+    /** Does nothing: a JWT has a fixed expiry time. */
     @Override
     public void used(String token) {}
 
@@ -83,8 +86,10 @@ final class JwtTokens implements CallerTokens {
     }
 
     /**
-     * @param begin in seconds since 1970
-     * @param end in seconds since 1970; infinite for a token that somebody else made so
+     * The verified claims of a token.
+     *
+     * @param begin the not-before time in epoch seconds
+     * @param end the expiry time in epoch seconds; infinite if an external issuer omitted it
      */
     private record Claims(Caller.User user, double begin, double end) {
         static @Nullable Claims of(JsonObject claims) {

@@ -28,7 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** etcd's KV service. Shapes are checked before sizes, as in etcd. Thread-safe. */
+/** etcd's KV service. As in etcd, a request's structure is validated before its size. Thread-safe. */
 final class KvService extends KVGrpc.KVImplBase {
     private final AccessGate gate;
     private final ProtoMapper mapper;
@@ -42,7 +42,7 @@ final class KvService extends KVGrpc.KVImplBase {
         this.answers = answers;
     }
 
-    /** The service, its ranges answered with what is encoded already. */
+    /** Returns the service definition, in which Range and RangeStream send pre-encoded responses. */
     ServerServiceDefinition definition() {
         MethodDescriptor<RangeRequest, EncodedReply> range = encoded(KVGrpc.getRangeMethod());
         MethodDescriptor<RangeRequest, EncodedReply> inParts = encoded(KVGrpc.getRangeStreamMethod());
@@ -134,7 +134,9 @@ final class KvService extends KVGrpc.KVImplBase {
                 ProtoMapper.isReadOnly(request) ? this::replyToRead : mapper::reply);
     }
 
-    /** Such a transaction is a list like any other, and is refused as one. */
+    /**
+     * Builds the response to a read-only transaction, which is subject to the same response memory limit as a range.
+     */
     private TxnResponse replyToRead(TxnResult result) {
         TxnResponse reply = mapper.reply(result);
         answers.requireRoom(reply.getSerializedSize());

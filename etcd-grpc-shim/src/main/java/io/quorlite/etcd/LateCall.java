@@ -8,15 +8,20 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call that is served later. Its requests wait by themselves, as nobody asks for them before; once somebody does they come
- * at once, while the call is still about to begin, and are handed on right after. On the connection's event loop alone.
+ * A listener for a call whose start is deferred. gRPC holds back messages until the real handler requests them, but may
+ * then deliver them before the handler has returned its listener. Such events are buffered and forwarded afterwards.
+ * Confined to the connection's event loop.
  */
 final class LateCall<Q> extends ServerCall.Listener<Q> {
     private final Queue<Consumer<ServerCall.Listener<Q>>> early = new ArrayDeque<>(4);
     private ServerCall.@Nullable Listener<Q> served;
     private boolean cancelled;
 
-    /** @param serving begins with it; not called where nobody waits any more */
+    /**
+     * Starts the call and forwards the buffered events.
+     *
+     * @param serving starts the real handler; not invoked if the call was cancelled
+     */
     void begin(Supplier<ServerCall.Listener<Q>> serving) {
         if (cancelled) {
             return;

@@ -19,11 +19,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A service that is bound when it is first called: only then are its messages loaded. Those of all services take some
- * megabytes, and most nodes are never asked for most of them. Thread-safe.
+ * A gRPC service that is bound lazily, so that its message classes are loaded on the first call. The classes of all
+ * services take several megabytes, and most nodes use only a few services. Thread-safe.
  */
 final class LateService implements BindableService {
-    /** Methods that take or give more than one message. */
+    /** The types of the streaming methods. All other methods are unary. */
     private static final Map<String, MethodType> STREAMS = Map.of(
             "etcdserverpb.KV/RangeStream", MethodType.SERVER_STREAMING,
             "etcdserverpb.Watch/Watch", MethodType.BIDI_STREAMING,
@@ -38,7 +38,11 @@ final class LateService implements BindableService {
     private final BindableService service;
     private volatile @Nullable ServerServiceDefinition bound;
 
-    /** @param name with its package; {@link CallRules} knows its methods */
+    /**
+     * Creates the lazy wrapper.
+     *
+     * @param name the fully qualified service name; its methods are taken from {@link CallRules}
+     */
     LateService(String name, BindableService service) {
         this.name = name;
         this.service = service;
@@ -79,7 +83,7 @@ final class LateService implements BindableService {
         return known;
     }
 
-    @SuppressWarnings("unchecked") // EncodedMessages has it so
+    @SuppressWarnings("unchecked") // EncodedMessages makes every method use InputStream
     private ServerMethodDefinition<InputStream, InputStream> method(String method) {
         ServerMethodDefinition<?, ?> definition = bound().getMethod(method);
         if (definition == null) {
@@ -121,7 +125,7 @@ final class LateService implements BindableService {
         }
     }
 
-    /** For who has to know what messages look like: JSON, and clients that ask for the schema. */
+    /** Supplies a method's protobuf schema lazily, for the JSON API and server reflection. */
     private final class LateSchema implements ProtoMethodDescriptorSupplier {
         private final String method;
 

@@ -100,15 +100,15 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
     }
 
     /**
-     * One client's keep-alives, answered one at a time and in order: the next is read when the one before is answered
-     * and the client takes answers, so a stream holds at most one, and little that is unread. Its lock guards the
-     * stream's end, since answers come from the store's threads.
+     * One client's keep-alive stream. The next request is read only after the previous one has been answered and the
+     * transport is ready, so responses stay in order and little is buffered. The monitor guards the stream's state,
+     * because responses arrive on the store's threads.
      */
     private final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
         private final ServerCallStreamObserver<LeaseKeepAliveResponse> client;
         private final StoreClient caller = gate.store();
         private boolean answering;
-        /** The client left its answers unread; its next request is asked for when it takes them. */
+        /** Whether reading the next request is deferred until the client has read its responses. */
         private boolean requestDue;
 
         private boolean halfClosed;
@@ -127,7 +127,8 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
             synchronized (this) {
                 answering = true;
             }
-            // the header is of before the renewal: a client must not see a lease alive at a revision that revoked it
+            // Build the header before renewing: a client must not see a lease alive at a revision at which it was
+            // revoked.
             ResponseHeader header = mapper.header(store.revision());
             var unused = caller.keepLeaseAlive(request.getID()).whenComplete((ttl, failure) -> {
                 if (failure == null) {

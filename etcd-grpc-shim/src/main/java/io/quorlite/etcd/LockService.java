@@ -9,9 +9,9 @@ import io.quorlite.etcd.proto.lock.UnlockResponse;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.Op;
 
-/** etcd's Lock service: whoever has the first place in the line of a name has its lock. Thread-safe. */
+/** etcd's Lock service. The first client in the queue for a name holds the lock. Thread-safe. */
 final class LockService extends LockGrpc.LockImplBase {
-    /** The method whose calls wait. */
+    /** The gRPC method whose calls may wait indefinitely. */
     static final String WAITING = "v3lockpb.Lock/Lock";
 
     private final AccessGate gate;

@@ -36,12 +36,17 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
-/** etcd's Maintenance service: status, hashes, snapshots, alarms, and who leads. Thread-safe. */
+/**
+ * etcd's Maintenance service: status, hashes, snapshots, alarms, defragmentation and leadership transfer. Thread-safe.
+ */
 final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
-    /** The store has fewer at once, and says so itself. */
+    /**
+     * The limit of snapshot sender threads. The store enforces a lower limit on concurrent snapshots, with its own
+     * error.
+     */
     private static final int SNAPSHOT_THREADS_MAX = 4;
 
-    /** Nobody waits longer; what is left then is for the next call. */
+    /** The time limit of one Defragment call. The next call continues any remaining work. */
     private static final Duration DEFRAGMENT_MAX = Duration.ofHours(1);
 
     private static final Duration SNAPSHOT_PATIENCE = Duration.ofMinutes(1);
@@ -103,7 +108,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
         alarms.answer(request, client);
     }
 
-    /** Answered when the other one leads. */
+    /** Transfers leadership, and responds after the target has become the leader. */
     @Override
     public void moveLeader(MoveLeaderRequest request, StreamObserver<MoveLeaderResponse> client) {
         StatusMapper.REPLIES.send(
@@ -123,7 +128,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
                 done -> MoveLeaderResponse.getDefaultInstance());
     }
 
-    /** One that does not answer now is as bad a choice as one that is not there. */
+    /** Maps a failed leadership transfer to a status. An unreachable target gets the same error as an unknown one. */
     private static Status transferFailure(Throwable failure) {
         DatastoreException.Kind kind =
                 StatusMapper.unwrap(failure) instanceof DatastoreException refused ? refused.kind() : null;
@@ -133,8 +138,8 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     }
 
     /**
-     * There is no older etcd whose data this could become, so that nothing is ever under way; to end nothing is no mistake, as
-     * in etcd 3.6.
+     * Rejects every downgrade, because the data cannot be converted for an older etcd. CANCEL succeeds although no
+     * downgrade is in progress, as in etcd 3.6.
      */
     @Override
     public void downgrade(DowngradeRequest request, StreamObserver<DowngradeResponse> client) {
@@ -157,14 +162,17 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
         }
     }
 
-    /** Unlike etcd's it stops nobody; like etcd's it goes on where the client has gone. */
+    /**
+     * Defragments the database. Unlike in etcd, other requests are not blocked. As in etcd, the work continues if the
+     * client disconnects.
+     */
     @Override
     public void defragment(DefragmentRequest request, StreamObserver<DefragmentResponse> client) {
         StatusMapper.REPLIES.send(
                 client, () -> store.defragment(DEFRAGMENT_MAX), result -> DefragmentResponse.getDefaultInstance());
     }
 
-    /** A file that {@code etcdutl snapshot restore} takes, with its hash at the end. */
+    /** Streams a snapshot file, with its hash at the end, that {@code etcdutl snapshot restore} accepts. */
     @Override
     public void snapshot(SnapshotRequest request, StreamObserver<SnapshotResponse> client) {
         SentFile<SnapshotResponse> sent = new SentFile<>(
@@ -184,7 +192,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
                 .build();
     }
 
-    /** Ends the snapshots that are being sent. */
+    /** Aborts the snapshot transfers that are in progress. */
     void stop() {
         snapshots.shutdownNow();
     }

@@ -3,9 +3,9 @@ package io.quorlite.etcd;
 import java.util.function.LongSupplier;
 
 /**
- * What every response header says of the member that answers. Thread-safe.
+ * The member information in every response header. Thread-safe.
  *
- * @param raftTerm the term the member knows of at the moment
+ * @param raftTerm supplies the member's current Raft term
  */
 record NodeIdentity(long clusterId, long memberId, LongSupplier raftTerm) {
     long term() {

@@ -11,9 +11,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.slf4j.LoggerFactory;
 
-/** Lets users in who know their password, and gives them a token. Thread-safe; nothing blocks. */
+/** Authenticates users by password and issues tokens. Thread-safe and non-blocking. */
 final class PasswordLogin {
-    /** Who gets another password while the old one is compared has to know the new one. */
+    /**
+     * The limit of login attempts. If the password changes while it is being verified, the login is retried against the
+     * new hash.
+     */
     private static final int TRIES_MAX = 3;
 
     private final Logins logins;
@@ -27,7 +30,7 @@ final class PasswordLogin {
         this.tokens = tokens;
     }
 
-    /** Completes with a token. */
+    /** Verifies the password and completes with a new token. */
     CompletableFuture<String> login(String user, String password) {
         return attempt(user, Passwords.shown(password), Context.current(), TRIES_MAX);
     }
@@ -64,12 +67,15 @@ final class PasswordLogin {
         return unwrap(failure) instanceof AuthException changed && changed.kind() == Kind.AUTH_OLD_REVISION;
     }
 
-    /** A name that there is not is refused when a password would be. */
+    /**
+     * Fails the login. For an unknown user, runs a dummy bcrypt check first, so that timing does not reveal which users
+     * exist.
+     */
     private CompletableFuture<String> refuse(String user, byte[] password, Context call, Throwable failure) {
         if (!(unwrap(failure) instanceof AuthException unknown) || unknown.kind() != Kind.AUTH_FAILED) {
             return CompletableFuture.failedFuture(failure);
         }
-        AuthException failed = failed(user); // here, as a name that there is not may be long, and would wait too
+        AuthException failed = failed(user); // log now, so that a long name is not retained while queued
         return passwords.isNobodys(password, call).thenCompose(no -> CompletableFuture.failedFuture(failed));
     }
 

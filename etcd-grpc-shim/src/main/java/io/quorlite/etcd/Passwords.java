@@ -16,19 +16,22 @@ import java.util.function.Supplier;
 import org.bouncycastle.crypto.generators.OpenBSDBCrypt;
 
 /**
- * Hashes passwords and compares them with their hashes: by bcrypt, as etcd does, so that users can come from it and go to
- * it. That is slow by intention, and so it happens on few threads of its own: who tries passwords keeps others waiting who
- * log in, and nobody else. Thread-safe; nothing blocks.
+ * Hashes and verifies passwords with bcrypt, as etcd does, so that users can be migrated in both directions. bcrypt is
+ * slow by design and therefore runs on a small dedicated pool: password guessing delays only other logins. Thread-safe
+ * and non-blocking.
  */
 final class Passwords {
-    /** etcd's default for {@code --bcrypt-cost}: some 50 ms. */
+    /** etcd's default for {@code --bcrypt-cost}. One hash takes about 50 ms. */
     static final int COST = 10;
 
-    /** More is not taken into account by bcrypt; etcd refuses it for a new password. */
+    /** The longest password in bytes. bcrypt ignores further bytes, and etcd rejects longer new passwords. */
     private static final int BYTES_MAX = 72;
 
     private static final int THREADS_MAX = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
-    /** All clients of a large installation may log in at once, after a change of the password, say. */
+    /**
+     * The queue limit. It is high because all clients of a large installation may log in at once, for example after a
+     * password change.
+     */
     static final int WAITING_MAX = 10_000;
 
     private static final int SALT_BYTES = 16;
@@ -44,7 +47,11 @@ final class Passwords {
             new LinkedBlockingQueue<>(WAITING_MAX),
             new DefaultThreadFactory("etcd-password", true, Thread.MIN_PRIORITY));
 
-    /** @param cost of bcrypt: each step doubles the time */
+    /**
+     * Creates the hasher.
+     *
+     * @param cost the bcrypt cost factor; each step doubles the time
+     */
     Passwords(int cost) {
         this.cost = cost;
         this.threads.allowCoreThreadTimeOut(true);
@@ -63,17 +70,17 @@ final class Passwords {
         });
     }
 
-    /** As much of a password as counts: what waits to be compared takes no more room. */
+    /** Returns the password's UTF-8 bytes, truncated to bcrypt's limit so that queued checks use little memory. */
     static byte[] shown(String password) {
         byte[] bytes = password.getBytes(StandardCharsets.UTF_8);
         return bytes.length > BYTES_MAX ? Arrays.copyOf(bytes, BYTES_MAX) : bytes;
     }
 
     /**
-     * Whether a password is the one with that hash.
+     * Checks a password against a bcrypt hash.
      *
-     * @param password as {@link #shown}
-     * @param call for which it is compared, unless it is over by then
+     * @param password the result of {@link #shown}
+     * @param call the gRPC call's context; the check is skipped if the call is cancelled while queued
      */
     CompletableFuture<Boolean> isRight(byte[] password, String hash, Context call) {
         return hash.equals(AuthChange.NO_PASSWORD_FITS)
@@ -81,12 +88,15 @@ final class Passwords {
                 : run(call, () -> OpenBSDBCrypt.checkPassword(hash, password));
     }
 
-    /** Takes as long as for a user that there is, and says no: names are not to be found out by the clock. */
+    /**
+     * Checks the password against a dummy hash and completes with false. Takes as long as a real check, so that timing
+     * does not reveal which users exist.
+     */
     CompletableFuture<Boolean> isNobodys(byte[] password, Context call) {
         return isRight(password, nobodys, call);
     }
 
-    /** Who has given up waiting keeps nobody else waiting. */
+    /** Runs {@code work} on the bcrypt pool, unless the call is cancelled while queued. */
     private <T> CompletableFuture<T> run(Context call, Supplier<T> work) {
         try {
             return CompletableFuture.supplyAsync(

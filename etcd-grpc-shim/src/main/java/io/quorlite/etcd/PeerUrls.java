@@ -6,7 +6,7 @@ import java.net.URISyntaxException;
 import java.util.List;
 import java.util.Optional;
 
-/** A member's address among members, as etcd writes it. Pure. */
+/** Converts between peer addresses and etcd's peer URLs. Does no I/O. */
 final class PeerUrls {
     private PeerUrls() {}
 
@@ -15,8 +15,8 @@ final class PeerUrls {
     }
 
     /**
-     * The address that {@code urls} name; empty where they name none, or several: a member has one. Whether members speak TLS
-     * is not for a newcomer to say, so that either scheme will do.
+     * Returns the single address that {@code urls} denote, or empty if they are invalid or denote none or several. Both
+     * http and https are accepted, because the cluster, not the joining member, decides whether peers use TLS.
      */
     static Optional<PeerAddress> address(List<String> urls) {
         List<Optional<PeerAddress>> addresses =

@@ -3,10 +3,13 @@ package io.quorlite.etcd;
 import io.quorlite.server.HttpReply;
 
 /**
- * What {@link EtcdServer#probe} answers.
+ * The HTTP response to a health or metrics request, returned by {@link EtcdServer#probe}.
  *
- * @param allow the methods allowed, for a request with another one; empty otherwise
- * @param noSniff whether browsers are told to take the content type as it is
+ * @param status the HTTP status code
+ * @param contentType the value of the Content-Type header
+ * @param body the response body
+ * @param noSniff whether to send {@code X-Content-Type-Options: nosniff}
+ * @param allow the value of the Allow header if the request's method is not allowed, otherwise empty
  */
 public record ProbeReply(int status, String contentType, String body, boolean noSniff, String allow) {
     static ProbeReply of(HttpReply reply) {

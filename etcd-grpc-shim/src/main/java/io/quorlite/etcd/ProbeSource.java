@@ -4,15 +4,15 @@ import io.quorlite.datastore.ReadLevel;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** What the health probes ask of a member. */
+/** The member state that the health probes check. */
 interface ProbeSource {
-    /** The alarms raised, each beginning with its etcd name where etcd has it. */
+    /** Returns the active alarms. An alarm that etcd also has starts with etcd's name for it. */
     List<String> alarms();
 
     boolean hasLeader();
 
     boolean isLearner();
 
-    /** Whether a read succeeds; the future fails with the reason if not. */
+    /** Performs a test read at the given level. The future fails with the cause if the read fails. */
     CompletableFuture<?> read(ReadLevel level);
 }

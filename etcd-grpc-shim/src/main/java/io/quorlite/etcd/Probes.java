@@ -13,8 +13,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * etcd's HTTP probes, byte for byte: {@code /health}, {@code /livez} and {@code /readyz} with a path below for each
- * check, and {@code /version}. Thread-safe.
+ * etcd's HTTP probes, with byte-identical responses: {@code /health}, {@code /version}, and {@code /livez} and
+ * {@code /readyz} with a subpath for each check. Thread-safe.
  */
 final class Probes {
     private static final String OK = "";
@@ -24,7 +24,8 @@ final class Probes {
     private final String clusterVersion;
 
     /**
-     * Path to the checks behind it, in the order they are shown; a check's future holds {@link #OK} or what is wrong.
+     * The named checks of each path, in output order. A check completes with {@link #OK} or with a description of the
+     * problem.
      */
     private final Map<String, Map<String, Supplier<CompletableFuture<String>>>> checks = new LinkedHashMap<>();
 
@@ -39,12 +40,12 @@ final class Probes {
         register("/readyz", "non_learner", this::nonLearner);
     }
 
-    /** Whether {@code alarms} has the alarm that etcd calls {@code name}. */
+    /** Returns whether {@code alarms} contains the alarm that etcd calls {@code name}. */
     static boolean raised(List<String> alarms, String name) {
         return alarms.stream().anyMatch(alarm -> alarm.startsWith(name));
     }
 
-    /** Each path with what answers it. */
+    /** Returns the handler of each path. */
     Map<String, ServiceFamily.Probe> byPath() {
         Map<String, ServiceFamily.Probe> all = new HashMap<>();
         checks.forEach((path, group) -> all.put(path, query -> checkAll(group, query)));
@@ -66,7 +67,7 @@ final class Probes {
         CompletableFuture<List<String>> lines = done(new ArrayList<>());
         for (Map.Entry<String, Supplier<CompletableFuture<String>>> check : group.entrySet()) {
             if (group.size() == 1 || !excluded.contains(check.getKey())) {
-                // one after the other: the reads of a probe must not crowd a node that is in trouble
+                // Run the checks sequentially, so that a probe adds little load to a struggling node.
                 lines = lines.thenCompose(so -> check.getValue().get().thenApply(problem -> {
                     so.add(line(check.getKey(), problem));
                     return so;

@@ -42,8 +42,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Translates between etcd's messages and the store's types, and decides nothing. Values go into replies without a copy.
- * What a message can say and the store's types cannot is refused here, with etcd's status. Thread-safe.
+ * Translates between etcd's protobuf messages and the store's types. Values are put into responses without copying.
+ * Requests that the store's types cannot represent are rejected with etcd's status. Thread-safe.
  */
 final class ProtoMapper {
     /** The field of a WatchResponse that holds its events. */
@@ -54,7 +54,11 @@ final class ProtoMapper {
     private final NodeIdentity identity;
     private final ReplyChunks replyChunks;
 
-    /** @param answers which the replies to lists belong to */
+    /**
+     * Creates the mapper.
+     *
+     * @param answers the memory limiter that range responses are charged to
+     */
     ProtoMapper(NodeIdentity identity, UnreadAnswers answers) {
         this.identity = identity;
         this.replyChunks = new ReplyChunks(answers);
@@ -62,7 +66,10 @@ final class ProtoMapper {
 
     // requests
 
-    /** The field's own array, which nobody writes to, where it has one for itself; else a copy. */
+    /**
+     * Returns the field's bytes: its backing array if the field owns the whole array, otherwise a copy. The array must
+     * not be modified.
+     */
     static Bytes bytes(ByteString source) {
         return FieldArray.of(source);
     }
@@ -112,21 +119,19 @@ final class ProtoMapper {
         List<Op> success = ops(request.getSuccessList());
         List<Op> failure = ops(request.getFailureList());
         if (compares.isEmpty() && failure.isEmpty() && success.size() == 1 && success.get(0) instanceof Op.Put put) {
-            // Of two mistakes in one put, etcd names another one first inside a transaction than for a put on its own.
-            // This condition always holds, and tells the one from the other.
+            // If a put has two errors, etcd reports a different one first inside a transaction than for a standalone
+            // put. This always-true compare lets the store distinguish the two cases.
             compares.add(Compare.number(put.key(), Compare.Target.VERSION, Compare.Relation.NOT_EQUAL, -1));
         }
         return new Txn(compares, success, failure);
     }
 
-    /**
-     * A transaction reads at the level of its ranges: serializable only if all of them are, and nothing else is in it.
-     */
+    /** Returns the read level of a transaction: serializable only if every operation is a serializable range. */
     static ReadLevel txnLevel(TxnRequest request) {
         return level(allSerializable(request.getSuccessList()) && allSerializable(request.getFailureList()));
     }
 
-    /** Whether neither branch can write. */
+    /** Returns whether neither branch can write. */
     static boolean isReadOnly(TxnRequest request) {
         return allRead(request.getSuccessList()) && allRead(request.getFailureList());
     }
@@ -140,7 +145,7 @@ final class ProtoMapper {
         return true;
     }
 
-    /** etcd's watch on the empty key is one on the smallest. */
+    /** Converts a watch request. As in etcd, an empty key means the smallest key. */
     static WatchRequest watch(WatchCreateRequest request) {
         Bytes key = request.getKey().isEmpty() ? SMALLEST_KEY : bytes(request.getKey());
         return new WatchRequest(
@@ -182,7 +187,10 @@ final class ProtoMapper {
         };
     }
 
-    /** A sort that is none is refused in the operation's turn, after its key. */
+    /**
+     * Converts a range in a transaction. An unknown sort option becomes an invalid operation, so that errors are
+     * reported in etcd's order: by operation, and an empty key first.
+     */
     private static Op rangeOrInvalid(RangeRequest request) {
         boolean sorted = request.getSortTarget() != RangeRequest.SortTarget.UNRECOGNIZED
                 && request.getSortOrder() != RangeRequest.SortOrder.UNRECOGNIZED;
@@ -211,7 +219,7 @@ final class ProtoMapper {
     }
 
     private static long number(io.quorlite.etcd.proto.rpc.Compare compare, Compare.Target target) {
-        // the getter of a field that is not the one set gives 0, which is what etcd compares with then
+        // If another oneof field is set, the getter returns 0, which is also what etcd compares with.
         return switch (target) {
             case VERSION -> compare.getVersion();
             case CREATE_REVISION -> compare.getCreateRevision();
@@ -272,13 +280,13 @@ final class ProtoMapper {
                 .asRuntimeException();
     }
 
-    // replies
+    // responses
 
     static ByteString byteString(Bytes source) {
         return UnsafeByteOperations.unsafeWrap(source.unsafeArray());
     }
 
-    /** The header of a reply, with the store's revision. */
+    /** Returns a response header with the given store revision. */
     ResponseHeader header(long revision) {
         return ResponseHeader.newBuilder()
                 .setClusterId(identity.clusterId())
@@ -288,12 +296,12 @@ final class ProtoMapper {
                 .build();
     }
 
-    /** Takes a range read's rows and makes the reply of them. */
+    /** Creates an encoder that builds a range response from the rows as they are read. */
     RangeEncoder rangeEncoder() {
         return new RangeEncoder(identity, replyChunks);
     }
 
-    /** Takes the rows of one part of a range that is sent part by part. */
+    /** Creates an encoder for one chunk of a RangeStream response. */
     RangePartEncoder rangeEncoder(RangePartEncoder.Progress before) {
         return new RangePartEncoder(rangeEncoder(), identity, before);
     }
@@ -341,7 +349,10 @@ final class ProtoMapper {
         return builder.build();
     }
 
-    /** The event as one field of a WatchResponse, tag and length before it: what all watchers of it share. */
+    /**
+     * Encodes the event as one WatchResponse field, including tag and length. All watchers of the event share these
+     * bytes.
+     */
     static byte[] eventField(KeyEvent event) {
         Event message = event(event);
         byte[] field = new byte[CodedOutputStream.computeMessageSize(EVENTS_FIELD, message)];
@@ -387,7 +398,8 @@ final class ProtoMapper {
     }
 
     /**
-     * etcd fills the headers inside a transaction with the revision only, and those of nested transactions not at all.
+     * Converts the result of an operation in a transaction. As in etcd, its header has only the revision, and the
+     * header of a nested transaction is empty.
      */
     private static ResponseOp responseOp(OpResult result) {
         ResponseOp.Builder builder = ResponseOp.newBuilder();

@@ -9,11 +9,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Encodes the rows of a range read as etcd's RangeResponse while they are read, with no object for a row. The result is
- * what protobuf would make of the same message. For one read, on one thread.
+ * Encodes the rows of a range read as etcd's RangeResponse while they are read, without allocating an object per row.
+ * The output is identical to protobuf's encoding. An instance serves one read on one thread.
  *
  * <pre>
- * RangeResponse: 1 header, 2 kvs {1 key, 2 create_revision, 3 mod_revision, 4 version, 5 value, 6 lease}, 3 more, 4 count
+ * RangeResponse: 1 header, 2 kvs {1 key, 2 create_revision, 3 mod_revision, 4 version, 5 value, 6 lease}, 3 more, 4
+ * count
  * </pre>
  */
 final class RangeEncoder implements RangeSink<EncodedReply> {
@@ -31,7 +32,7 @@ final class RangeEncoder implements RangeSink<EncodedReply> {
     private static final int BYTES = 2;
 
     private static final int CHUNK_BYTES_MIN = 4 << 10;
-    /** Fields behind the rows. */
+    /** The maximum size of the fields that follow the rows ({@code more} and {@code count}). */
     private static final int TAIL_BYTES_MAX = 16;
 
     private final NodeIdentity identity;
@@ -41,7 +42,12 @@ final class RangeEncoder implements RangeSink<EncodedReply> {
     private int at;
     private long filled; // bytes in the chunks before this one
 
-    /** @param large where chunks come from once the reply has become long; until then they double */
+    /**
+     * Creates the encoder.
+     *
+     * @param large the pool of full-size chunks for long responses; until that size, chunks are allocated and double in
+     *     size
+     */
     RangeEncoder(NodeIdentity identity, ReplyChunks large) {
         this.identity = identity;
         this.large = large;
@@ -58,7 +64,7 @@ final class RangeEncoder implements RangeSink<EncodedReply> {
                 + bytesSize(value)
                 + numberSize(row.lease());
         if (chunks.isEmpty()) {
-            next(size + 2 * TAIL_BYTES_MAX); // a read of one key fills one chunk
+            next(size + 2 * TAIL_BYTES_MAX); // a single-key read fits in one chunk
         }
         tag(KVS, BYTES);
         varint(size);
@@ -76,7 +82,7 @@ final class RangeEncoder implements RangeSink<EncodedReply> {
         return end(ResponseHead.of(identity, revision));
     }
 
-    /** Adds the fields behind the rows. */
+    /** Appends the {@code more} and {@code count} fields after the rows. */
     void addNumbers(long count, boolean more) {
         if (more) {
             number(MORE, 1);
@@ -84,12 +90,12 @@ final class RangeEncoder implements RangeSink<EncodedReply> {
         number(COUNT, count);
     }
 
-    /** Ends with whatever stands before the rows. */
+    /** Finishes the response, with {@code head} as the bytes that precede the rows. */
     EncodedReply end(byte[] head) {
         return new EncodedReply(head, chunks, at, large);
     }
 
-    /** Of the rows so far, and the fields behind them. */
+    /** Returns the number of bytes encoded so far, excluding the head. */
     long sizeBytes() {
         return filled + at;
     }
@@ -100,7 +106,7 @@ final class RangeEncoder implements RangeSink<EncodedReply> {
         chunks.clear();
     }
 
-    // the wire format of protobuf; every field here has a tag of one byte
+    // protobuf wire format; every field here has a one-byte tag
 
     private static int numberSize(long value) {
         return value == 0 ? 0 : 1 + CodedOutputStream.computeUInt64SizeNoTag(value);
@@ -155,7 +161,7 @@ final class RangeEncoder implements RangeSink<EncodedReply> {
         chunk[at++] = (byte) octet;
     }
 
-    /** Goes on in a new chunk; the one before is full. */
+    /** Starts a new chunk. The current chunk must be full. */
     private void next(int bytesMin) {
         filled += chunk.length;
         int size = Math.max(

@@ -10,11 +10,12 @@ import java.io.UncheckedIOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes one part of a range as etcd's RangeStreamResponse, {1 RangeResponse}, until it has some size. The last part has
- * the fields beside the rows, so that all of them, merged, are the reply to a Range. For one read, on one thread.
+ * Encodes one part of a streamed range as etcd's RangeStreamResponse, whose field 1 is a RangeResponse. Only the last
+ * part has the header, {@code more} and {@code count}, so merging all parts yields the equivalent Range response. An
+ * instance serves one read on one thread.
  */
 final class RangePartEncoder implements RangeSink<RangePartEncoder.Part> {
-    /** From this size on a part ends; it is larger by a value at most. */
+    /** The size at which a part ends. A part exceeds it by at most one row. */
     static final int PART_BYTES = 1 << 20;
 
     private static final int RANGE_RESPONSE = 1;
@@ -25,7 +26,11 @@ final class RangePartEncoder implements RangeSink<RangePartEncoder.Part> {
     private long count;
     private @Nullable Bytes last;
 
-    /** @param before what is known from the parts before this one */
+    /**
+     * Creates the encoder.
+     *
+     * @param before the progress after the previous parts
+     */
     RangePartEncoder(RangeEncoder rows, NodeIdentity identity, Progress before) {
         this.rows = rows;
         this.identity = identity;
@@ -33,15 +38,19 @@ final class RangePartEncoder implements RangeSink<RangePartEncoder.Part> {
     }
 
     /**
-     * How far a range has been read.
+     * The progress of a streamed range.
      *
-     * @param revision the store's when the first part was read; 0 before that
-     * @param total how many keys the range holds, whatever is sent of them
-     * @param limit how many keys may follow
+     * @param revision the store's revision when the first part was read, or 0 before that
+     * @param total the number of keys in the range, regardless of the limit
+     * @param limit the number of keys that may still be sent
      */
     record Progress(long revision, long total, long limit) {}
 
-    /** @param last the key that the next part begins behind; null where this is the last one */
+    /**
+     * One encoded part.
+     *
+     * @param last the key after which the next part starts, or null if this is the final part
+     */
     record Part(
             EncodedReply reply, Progress after, @Nullable Bytes last) {}
 
@@ -74,7 +83,7 @@ final class RangePartEncoder implements RangeSink<RangePartEncoder.Part> {
         rows.giveUp();
     }
 
-    /** The tag and length of the reply within the part, and its header. */
+    /** Returns the bytes before the rows: the tag and length of the nested RangeResponse, then its header. */
     private byte[] head(byte[] header) {
         int size = Math.toIntExact(header.length + rows.sizeBytes());
         byte[] bytes = new byte

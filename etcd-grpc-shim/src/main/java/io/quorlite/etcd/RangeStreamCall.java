@@ -14,17 +14,18 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends one client a range part by part, all of the same revision. The next part is read when the client takes answers, so
- * that it holds one at a time, and neither a thread nor a connection to the database meanwhile.
+ * One RangeStream call: sends a range in parts, all read at the same revision. The next part is read only when the
+ * transport is ready. The call therefore buffers one part at a time, and holds no thread or database connection while
+ * it waits.
  */
 final class RangeStreamCall {
     private final ServerCallStreamObserver<EncodedReply> client;
     private final StoreClient store;
     private final Function<Progress, RangePartEncoder> encoders;
-    /** Whether the next part waits for the client. */
+    /** Whether the next read is waiting for the transport to become ready. */
     private final AtomicBoolean waiting = new AtomicBoolean();
 
-    // passed from one part to the next
+    // State carried from one part to the next.
     private Op.Range next;
     private ReadLevel level;
     private Progress progress;
@@ -43,9 +44,9 @@ final class RangeStreamCall {
         this.progress = new Progress(0, 0, range.limit() > 0 ? range.limit() : Long.MAX_VALUE);
     }
 
-    /** To be called where the request came in. */
+    /** Starts streaming. Must be called on the thread that received the request. */
     void start() {
-        client.setOnCancelHandler(() -> {}); // what is sent from then on is dropped, not thrown back
+        client.setOnCancelHandler(() -> {}); // so that sending after a cancel does not throw
         client.setOnReadyHandler(this::ready);
         read();
     }
@@ -79,7 +80,7 @@ final class RangeStreamCall {
             return;
         }
         next = behind(part.last(), part.after());
-        level = ReadLevel.SERIALIZABLE; // the revision is known, and applied here
+        level = ReadLevel.SERIALIZABLE; // the revision is fixed and already applied on this member
         progress = part.after();
         waiting.set(true);
         if (client.isReady()) {

@@ -7,10 +7,10 @@ import io.quorlite.watch.WatchStream;
 import java.util.function.LongSupplier;
 
 /**
- * The watches of a client whose token is not known, or not any more. Each is refused by itself, as etcd does: the client gets
- * another token then, and watches again. It would give up if the stream was refused.
+ * The watch stream of a client whose token is unknown or expired. As in etcd, each watch is rejected individually,
+ * which makes the client fetch a new token and watch again. The client would give up if the whole stream were rejected.
  *
- * @param revision the store's, for the answers
+ * @param revision supplies the store's revision for response headers
  */
 record RefusedWatches(WatchSink sink, LongSupplier revision) implements WatchStream {
     @Override

@@ -4,23 +4,26 @@ import com.google.protobuf.MessageLite;
 import io.grpc.StatusRuntimeException;
 
 /**
- * How large a request may be.
+ * The size limits of requests.
  *
- * @param requestBytesMax the largest write in bytes of its protobuf form; etcd's 1.5 MiB
+ * @param requestBytesMax the size limit of an encoded write request, in bytes; etcd's default is 1.5 MiB
  */
 record RequestLimits(int requestBytesMax) {
-    /** What etcd's gRPC server takes beyond {@link #requestBytesMax}, so that the refusal can be etcd's own. */
+    /**
+     * The extra bytes beyond {@link #requestBytesMax} that gRPC accepts, as in etcd, so that a slightly oversized
+     * request gets etcd's error instead of gRPC's.
+     */
     static final int OVERHEAD_BYTES = 512 * 1024;
 
-    /** What etcd wraps around a request in its log entry; it counts towards the limit. */
+    /** The size of etcd's log entry wrapper around a request, which counts towards the limit. */
     private static final int ENTRY_BYTES = 20;
 
-    /** The largest message of a client that is read at all. */
+    /** Returns the size limit of an inbound gRPC message, in bytes. */
     int messageBytesMax() {
         return requestBytesMax + OVERHEAD_BYTES;
     }
 
-    /** Refuses a write that etcd would not put in its log. Reads are not held to it. */
+    /** Rejects a write that etcd would reject as too large. Reads are not subject to this limit. */
     void checkWrite(MessageLite request) {
         if (request.getSerializedSize() + ENTRY_BYTES > requestBytesMax) {
             throw new StatusRuntimeException(StatusMapper.REQUEST_TOO_LARGE);

@@ -14,13 +14,13 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Sends a file on one stream, as fast as the client takes it. The thread that sends waits for the client; others tell it
- * what happens.
+ * Streams a file to a client with flow control. The sending thread blocks until gRPC's ready or cancel callback wakes
+ * it.
  *
- * @param <R> a message with a part of the file
+ * @param <R> the type of the message that carries a chunk
  */
 final class SentFile<R> {
-    /** As etcd sends them. */
+    /** The chunk size, the same as etcd's. */
     private static final int PART_BYTES = 32 << 10;
 
     private static final Status TOO_SLOW = Status.DEADLINE_EXCEEDED.withDescription(
@@ -30,22 +30,23 @@ final class SentFile<R> {
     private final Message<R> message;
     private final Duration patience;
 
-    /** Makes messages. */
+    /** A factory of the message that carries one chunk. */
     @FunctionalInterface
     interface Message<R> {
         R of(ByteString part, long remainingBytes);
     }
 
-    /** Makes what is sent. Blocks. */
+    /** The source of the file to send. Opening it may block. */
     @FunctionalInterface
     interface Source {
         FileChannel open() throws IOException;
     }
 
     /**
-     * To be called where the request came in.
+     * Creates the sender. Must be called on the thread that received the request.
      *
-     * @param patience how long the client may take nothing, as the file takes room until then
+     * @param patience how long the client may read nothing; limited because the file occupies disk space until it is
+     *     sent
      */
     SentFile(ServerCallStreamObserver<R> client, Message<R> message, Duration patience) {
         this.client = client;
@@ -59,7 +60,7 @@ final class SentFile<R> {
         notifyAll();
     }
 
-    /** Sends the whole file and ends the stream, or refuses the call. */
+    /** Sends the whole file and completes the stream, or fails the call. */
     void send(Source source) {
         try (FileChannel file = source.open()) {
             long length = file.size();
@@ -84,12 +85,12 @@ final class SentFile<R> {
             return StatusMapper.STOPPED;
         }
         if (failure instanceof ClosedChannelException) {
-            return TOO_SLOW; // the store wants its room back
+            return TOO_SLOW; // the store closed the file to reclaim disk space
         }
         return StatusMapper.of(failure);
     }
 
-    /** Returns false where the client has gone. */
+    /** Waits until the transport is ready. Returns false if the client has cancelled the call. */
     private synchronized boolean awaitReady() {
         long deadlineNanos = System.nanoTime() + patience.toNanos();
         while (!client.isReady() && !client.isCancelled()) {

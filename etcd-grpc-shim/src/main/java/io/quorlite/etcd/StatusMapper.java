@@ -15,8 +15,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 
 /**
- * The one table from refusals to etcd's gRPC codes and messages. Clients match on the messages, so they are etcd's to
- * the letter. A write whose outcome is unknown is etcd's timeout, which says as little.
+ * Maps exceptions to etcd's gRPC codes and messages. Clients match on the messages, so they must be exactly etcd's. A
+ * write with an unknown outcome maps to etcd's timeout, which also leaves the outcome open.
  */
 final class StatusMapper {
     private static final Map<DatastoreException.Kind, Status> TABLE = table();
@@ -24,12 +24,15 @@ final class StatusMapper {
     static final Status STOPPED = of(DatastoreException.Kind.STOPPED);
     static final Status INVALID_TOKEN = Status.UNAUTHENTICATED.withDescription("etcdserver: invalid auth token");
 
-    // etcd has no code for these
+    // etcd sends these with the code UNKNOWN.
     static final Status NO_PASSWORD_USER =
             Status.UNKNOWN.withDescription("auth: authentication failed, password was given for no password user");
     static final Status PASSWORD_TOO_LONG = Status.UNKNOWN.withDescription("bcrypt: password length exceeds 72 bytes");
 
-    /** Clients of etcd try again after it; too many requests would end their watches. */
+    /**
+     * The error for a full password queue. etcd clients retry on UNAVAILABLE, whereas "too many requests" would end
+     * their watches.
+     */
     static final Status TOO_MANY_LOGINS =
             Status.UNAVAILABLE.withDescription("too many passwords wait to be compared; try again later");
 
@@ -38,7 +41,7 @@ final class StatusMapper {
 
     static final Status REQUEST_TOO_LARGE = of(DatastoreException.Kind.REQUEST_TOO_LARGE);
 
-    /** Answers unary calls in these words. */
+    /** Sends unary responses, mapping failures with this class. */
     static final UnaryReplies REPLIES = new UnaryReplies(StatusMapper::of);
 
     private StatusMapper() {}
@@ -51,12 +54,15 @@ final class StatusMapper {
         return status;
     }
 
-    /** For a kind of another layer's refusals: they have the same names, which a test holds. */
+    /**
+     * Maps an error kind of another layer by name. A test checks that the names match those of
+     * {@code DatastoreException.Kind}.
+     */
     private static Status named(Enum<?> kind) {
         return of(DatastoreException.Kind.valueOf(kind.name()));
     }
 
-    /** The status for whatever a call failed with. What is not a known refusal is etcd's UNKNOWN with its text. */
+    /** Returns the status for any failure. As in etcd, an unrecognized exception maps to UNKNOWN with its message. */
     static Status of(Throwable failure) {
         Throwable cause = unwrap(failure);
         if (cause instanceof DatastoreException large && large.isResultTooLarge()) {
@@ -86,7 +92,10 @@ final class StatusMapper {
         return Status.UNKNOWN.withDescription(text == null ? cause.getClass().getSimpleName() : text);
     }
 
-    /** Not in etcd's words: by these its clients would know a trouble of the whole cluster, and not ask another member. */
+    /**
+     * Maps an error that affects only this member. Avoids etcd's messages, which clients treat as cluster-wide failures
+     * that are not worth retrying on another member.
+     */
     private static Status servedElsewhere(DatastoreException refused) {
         return Status.UNAVAILABLE.withDescription(refused.getMessage());
     }
@@ -123,7 +132,7 @@ final class StatusMapper {
         };
     }
 
-    /** A status as gRPC for Go writes it, which stands in some answers of etcd. */
+    /** Formats a status as grpc-go does. Some etcd responses contain this text. */
     static String goText(Status status) {
         StringBuilder code = new StringBuilder();
         for (String word : status.getCode().name().split("_")) {
@@ -132,14 +141,14 @@ final class StatusMapper {
         return "rpc error: code = " + code + " desc = " + status.getDescription();
     }
 
-    /** etcd's message for {@code failure}, as it stands in texts that are not a gRPC status. */
+    /** Returns etcd's message for {@code failure}, for use outside a gRPC status. */
     static String message(Throwable failure) {
         Status status = of(failure);
         String text = status.getDescription();
         return text == null ? status.getCode().name() : text;
     }
 
-    /** What a future failed with, without what futures wrap around it. */
+    /** Strips {@code CompletionException} and {@code ExecutionException} wrappers from a failure. */
     static Throwable unwrap(Throwable failure) {
         Throwable cause = failure;
         while ((cause instanceof CompletionException || cause instanceof ExecutionException)

@@ -9,7 +9,7 @@ import io.quorlite.replication.ReplicationStatus;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Answers the probes' questions from the store. Thread-safe. */
+/** A {@link ProbeSource} backed by the store. Thread-safe. */
 record StoreProbes(Datastore store) implements ProbeSource {
     private static final Op.Range ANY_READ = Op.Range.of(KeyRange.single(Bytes.utf8("health")), 0, 1);
 

@@ -16,8 +16,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a user who has logged in is known from call to call: etcd's {@code --auth-token}. Either by random tokens, which all
- * members keep while they are used, or by JSON Web Tokens, which others may make, too. Immutable.
+ * The kind of token that identifies a user after a password login, like etcd's {@code --auth-token}. Simple tokens are
+ * random, and all members store them while they are in use. JSON Web Tokens are signed and may also come from an
+ * external issuer. Immutable.
  */
 public final class TokenSettings {
     public static final TokenSettings SIMPLE = new TokenSettings(null, Duration.ZERO);
@@ -40,9 +41,11 @@ public final class TokenSettings {
     }
 
     /**
-     * Reads what etcd's option says, and the key files it names.
+     * Parses a value in the syntax of etcd's {@code --auth-token} and reads the key files that it names.
      *
-     * @throws IllegalArgumentException in words for a person
+     * @param text {@code simple}, or for example {@code jwt,sign-method=RS256,priv-key=FILE,pub-key=FILE,ttl=5m}
+     * @throws IllegalArgumentException if the value or a key is invalid or a key file is unreadable; the message is
+     *     suitable for users
      */
     public static TokenSettings parse(String text) {
         List<String> parts = new ArrayList<>(List.of(text.split(",", -1)));
@@ -84,7 +87,7 @@ public final class TokenSettings {
                 return lifetime;
             }
         } catch (DateTimeException e) {
-            // as below
+            // Fall through to the error below.
         }
         throw new IllegalArgumentException("ttl is 1s or more, such as 300s, 5m or 1h30m; not " + text);
     }

@@ -16,33 +16,37 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls of etcd's locks and elections, which may wait as long as their clients like to. They end with their clients, and
- * with the server. Thread-safe.
+ * Tracks the lock and election calls, which may wait indefinitely. A call is ended when its client cancels it or the
+ * server stops. Thread-safe.
  */
 final class WaitingCalls {
     private final AccessGate gate;
     private final String lostPlace;
     private final UnaryReplies replies = new UnaryReplies(this::status);
-    /** How to end each that is open. */
+    /** The actions that end the open calls. */
     private final Set<Runnable> ends = ConcurrentHashMap.newKeySet();
 
-    /** @param lostPlace what clients are told whose place in the line is gone */
+    /**
+     * Creates the tracker.
+     *
+     * @param lostPlace the error message for a client whose key in the queue no longer exists
+     */
     WaitingCalls(AccessGate gate, String lostPlace) {
         this.gate = gate;
         this.lostPlace = lostPlace;
     }
 
-    /** The line of a name, as the caller of the call in hand may see and change it. */
+    /** Returns the wait queue for a name, accessed with the permissions of the current caller. */
     Line line(Bytes name) {
         return new Line(gate.store(), name);
     }
 
-    /** Answers calls that do not wait, in the same words. */
+    /** Returns the responder for calls that do not wait. It uses the same error mapping as waiting calls. */
     UnaryReplies replies() {
         return replies;
     }
 
-    /** Answers {@code client} when it has its turn; see {@link Turn#await}. */
+    /** Responds to {@code client} once it is first in the queue; see {@link Turn#await}. */
     <R> void awaitTurn(
             StreamObserver<R> client, Line line, long lease, @Nullable Bytes says, Function<Turn.Come, R> reply) {
         ServerCallStreamObserver<R> call = (ServerCallStreamObserver<R>) client;
@@ -63,20 +67,20 @@ final class WaitingCalls {
                 });
     }
 
-    /** Tells {@code client} whose turn it is, as fast as it takes that, until it goes. */
+    /** Streams each new holder of the queue to {@code client}, with flow control, until the client cancels. */
     <R> void tellHolders(StreamObserver<R> client, Line line, Function<Holders.Holder, R> reply) {
         Executor loop = UnaryReplies.loop();
         new Told<>((ServerCallStreamObserver<R>) client, new Holders(gate.store(), line, loop), reply, loop).begin();
     }
 
-    /** The server goes. */
+    /** Ends all open calls because the server is stopping. */
     void stop() {
         ends.forEach(Runnable::run);
     }
 
     /**
-     * These services are clients of the store themselves, so its refusals lose their codes on the way; clients know them by
-     * their words. Only what is worth another try keeps its code, as it has clients try again.
+     * Maps a failure as etcd's lock and election services do. They are clients of the store, so errors get the code
+     * UNKNOWN, and clients match on the message. Only UNAVAILABLE is preserved, so that clients retry.
      */
     private Status status(Throwable failure) {
         if (StatusMapper.unwrap(failure) instanceof DatastoreException refused
@@ -89,7 +93,7 @@ final class WaitingCalls {
                 : Status.UNKNOWN.withDescription(status.getDescription());
     }
 
-    /** A stream of holders; all of it on one event loop. */
+    /** One stream of holder changes. Confined to one event loop. */
     private final class Told<R> {
         private final ServerCallStreamObserver<R> client;
         private final Holders holders;

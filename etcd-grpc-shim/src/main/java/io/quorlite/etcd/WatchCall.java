@@ -25,9 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One client's stream of watches: requests go to the store's {@link WatchStream}, its messages come back through a
- * bounded queue. Requests are called on the connection's event loop, the sink by the hub's threads. While the client
- * does not take what is queued, no more of its requests are read.
+ * One client's watch stream. Requests are passed to the store's {@link WatchStream}, and its messages return through a
+ * bounded queue. The listener methods run on the connection's event loop, and the sink methods on the watch hub's
+ * threads. No requests are read while the queue is full.
  */
 final class WatchCall extends ServerCall.Listener<WatchRequest> implements WatchSink {
     private static final Logger LOG = LoggerFactory.getLogger(WatchCall.class);
@@ -41,12 +41,12 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
     private final Consumer<WatchCall> onEnd;
     private final AtomicBoolean ended = new AtomicBoolean();
     private volatile boolean requestDue;
-    /** Set by {@link #start}, before any request comes; the store may fail the sink before that. */
+    /** Set by {@link #start} before the first request. Still null if the store fails the sink earlier. */
     private volatile @Nullable WatchStream watches;
 
-    /** Which watches want fragments; guarded by itself together with {@link #created}. */
+    /** The IDs of the watches that requested fragmentation. Its monitor guards this set and {@link #created}. */
     private final Set<Long> fragmented = new HashSet<>();
-    /** For each create that was not answered yet, in order, whether it wants fragments. */
+    /** The fragment flag of each create request that has no response yet, in request order. */
     private final Queue<Boolean> created = new ArrayDeque<>();
 
     WatchCall(
@@ -66,7 +66,7 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
         this.store = store;
     }
 
-    /** Starts the exchange; to be called once, on the event loop. */
+    /** Opens the store's stream and requests the first message. Must be called once, on the event loop. */
     void start() {
         call.sendHeaders(new Metadata());
         WatchStream opened = store.apply(this);
@@ -78,14 +78,14 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
         }
     }
 
-    /** Ends the stream from this side. */
+    /** Closes the stream from the server's side. */
     void close(Status status) {
         if (end()) {
             loop.execute(() -> call.close(status, new Metadata()));
         }
     }
 
-    /** The memory of all streams may have room again. */
+    /** Resumes sending after the shared watch memory may have become available. */
     void resume() {
         queue.resume();
     }
@@ -94,7 +94,7 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
         return queue;
     }
 
-    // the client's side
+    // Events from the client
 
     @Override
     public void onMessage(WatchRequest request) {
@@ -146,7 +146,10 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
         end();
     }
 
-    /** Whether this was the end; a half-closed client goes on listening, so only close and cancel come here. */
+    /**
+     * Releases the stream's resources, and returns true on the first call only. Not called on half-close, because a
+     * half-closed client still receives events.
+     */
     private boolean end() {
         if (!ended.compareAndSet(false, true)) {
             return false;
@@ -160,7 +163,7 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
         return true;
     }
 
-    // the store's side
+    // Events from the store
 
     @Override
     public boolean isReady() {
@@ -190,20 +193,22 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
 
     @Override
     public void fail(Throwable cause) {
-        LOG.debug("a stream of watches is closed because the store cannot serve it", cause); // the store has told why
+        // the store has already logged the cause
+        LOG.debug("a stream of watches is closed because the store cannot serve it", cause);
         Status status = StatusMapper.of(cause);
-        // a client resumes after UNAVAILABLE; anything else would end its watch for good
+        // A client resumes after UNAVAILABLE; any other code would end its watch permanently.
         close(
                 status.getCode() == Status.Code.UNKNOWN
                         ? StatusMapper.STOPPED
                         : cause instanceof AuthException
-                                ? Status.UNAVAILABLE.withDescription(status.getDescription()) // it says who it is then
+                                // the client reauthenticates on resuming
+                                ? Status.UNAVAILABLE.withDescription(status.getDescription())
                                 : status);
     }
 
     /**
-     * Keeps account of who wants fragments, and says whether {@code message} may be split. Creates are answered in
-     * order.
+     * Updates the set of watches that requested fragmentation, and returns whether {@code message} may be fragmented.
+     * Relies on create requests being answered in order.
      */
     private boolean track(WatchMessage message) {
         synchronized (fragmented) {

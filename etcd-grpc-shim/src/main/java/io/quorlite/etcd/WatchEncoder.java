@@ -12,8 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Encodes what a stream of watches says as etcd's WatchResponse, by hand, so that an event's bytes are made once and
- * shared by all responses it is in. The result is what protobuf would make of the same message. Thread-safe.
+ * Encodes watch messages as etcd's WatchResponse without the generated classes, so that each event is encoded once
+ * and shared by all responses that contain it. The output is identical to protobuf's encoding. Thread-safe.
  *
  * <pre>
  * WatchResponse: 1 header {1 cluster_id, 2 member_id, 3 revision, 4 raft_term}, 2 watch_id, 3 created, 4 canceled,
@@ -29,19 +29,26 @@ final class WatchEncoder {
     private static final int CANCEL_REASON = 6;
     private static final int FRAGMENT = 7;
 
-    /** From which size on events of several revisions go in several responses. */
+    /** The size at which events of several revisions are split into several responses. */
     static final int RESPONSE_BYTES = 256 << 10;
 
     private final NodeIdentity identity;
     private final int fragmentBytesMax;
 
-    /** @param fragmentBytesMax from which size on a response is split where the client asked for fragments */
+    /**
+     * Creates the encoder.
+     *
+     * @param fragmentBytesMax the size at which a response is fragmented, if the watch requested fragmentation
+     */
     WatchEncoder(NodeIdentity identity, int fragmentBytesMax) {
         this.identity = identity;
         this.fragmentBytesMax = fragmentBytesMax;
     }
 
-    /** The responses for {@code message}: one, or several if {@code fragmented} and it is too large for one. */
+    /**
+     * Encodes {@code message} as one or more responses. Large event batches are split between revisions, and within a
+     * revision only if {@code fragmented} is set.
+     */
     List<EncodedReply> encode(WatchMessage message, boolean fragmented) {
         if (message instanceof WatchMessage.Events events) {
             return events(events, fragmented);
@@ -62,7 +69,7 @@ final class WatchEncoder {
                     .bytes();
         }
         if (message instanceof WatchMessage.Compacted compacted) {
-            // no revision and no reason: clients tell a compacted watch by compact_revision alone
+            // No revision and no reason: clients recognize a compacted watch by compact_revision alone.
             return new Head(0, compacted.watchId())
                     .canceled()
                     .compacted(compacted.compactRevision())
@@ -78,7 +85,7 @@ final class WatchEncoder {
         throw new AssertionError(message);
     }
 
-    /** The answer where the stream's client may not watch these keys, or may not any more. */
+    /** Encodes the response that rejects or cancels a watch because the client lacks permission for its keys. */
     List<EncodedReply> denied(long watchId, RuntimeException reason, long revision) {
         Head head = new Head(revision, watchId).canceled().reason(StatusMapper.goText(StatusMapper.of(reason)));
         byte[] bytes = (watchId == WatchMessage.NO_WATCH ? head.created() : head).bytes();
@@ -98,7 +105,10 @@ final class WatchEncoder {
         return split(message, head, fields, fragmented);
     }
 
-    /** Responses of some size, each with whole revisions: what a client does not read is no more than one of them. */
+    /**
+     * Splits events at revision boundaries into responses of about {@link #RESPONSE_BYTES}, which limits what the
+     * transport buffers for a slow client.
+     */
     private List<EncodedReply> split(
             WatchMessage.Events message, byte[] head, List<byte[]> fields, boolean fragmented) {
         List<WatchEvent> events = message.events();
@@ -126,7 +136,10 @@ final class WatchEncoder {
         return event.event().kv().modRevision();
     }
 
-    /** Fills each fragment up to the limit, at least one event in each; all but the last say that more follows. */
+    /**
+     * Splits a response into fragments up to the size limit, each with at least one event. All but the last have the
+     * fragment flag.
+     */
     private List<EncodedReply> fragments(WatchMessage.Events message, byte[] lastHead, List<byte[]> fields) {
         byte[] head = new Head(message.revision(), message.watchId()).fragment().bytes();
         List<EncodedReply> frames = new ArrayList<>();
@@ -158,7 +171,7 @@ final class WatchEncoder {
         return description == null ? "" : description;
     }
 
-    /** The fields before the events. A field with its type's default is left out, as protobuf does. */
+    /** The response fields that precede the events. As in protobuf, fields with default values are omitted. */
     private final class Head {
         private final long revision;
         private final long watchId;

@@ -9,28 +9,33 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The memory of events that wait in the queues of all streams of watches. Events that wait in many queues are there
- * once, and count once. While it is full no queue has room, and watches fall back to the history. Thread-safe.
+ * Accounts for the memory of the events that are queued on all watch streams. An event in several queues is shared and
+ * counts once. While the limit is reached, all queues report that they are full, and watches catch up from the history
+ * later. Thread-safe.
  */
 final class WatchMemory {
-    private static final int KINDS = 2; // with the versions before and without: those are encoded apart
+    private static final int KINDS = 2; // events with and without prev_kv are encoded separately
 
     private final long bytesMax;
     private final Runnable onRoom;
     private final AtomicLong bytes = new AtomicLong();
     private volatile boolean missed;
 
-    // What was held last, which the next message often shares; guarded by this.
+    // The most recent allocation of each kind, which the next message often shares. Guarded by this.
     private final @Nullable WatchEvent[] lastEvent = new @Nullable WatchEvent[KINDS];
     private final @Nullable Held[] lastHeld = new @Nullable Held[KINDS];
 
-    /** @param onRoom told when there is room after {@link #isFull} said that there is none */
+    /**
+     * Creates the account.
+     *
+     * @param onRoom called when memory is available again after {@link #isFull} returned true
+     */
     WatchMemory(long bytesMax, Runnable onRoom) {
         this.bytesMax = bytesMax;
         this.onRoom = onRoom;
     }
 
-    /** The bytes of a message's events, as long as any queue has them. */
+    /** The reference-counted size of a message's events. It counts while at least one queue holds them. */
     private final class Held implements EncodedReply.Lender {
         private final long size;
         private final AtomicInteger queues = new AtomicInteger();
@@ -57,7 +62,7 @@ final class WatchMemory {
         }
     }
 
-    /** Counts {@code frames}, made of {@code message}, until the last of them is written. */
+    /** Counts {@code frames}, the encoding of {@code message}, until the last frame has been written. */
     synchronized void hold(WatchMessage.Events message, List<EncodedReply> frames) {
         long size = 0;
         for (EncodedReply frame : frames) {
@@ -81,10 +86,13 @@ final class WatchMemory {
             return false;
         }
         missed = true;
-        return bytes.get() >= bytesMax; // whoever gave something back before that did not see it
+        return bytes.get() >= bytesMax; // recheck: an earlier release did not see the flag
     }
 
-    /** Whether so much is taken that whoever holds it for long should give it back. */
+    /**
+     * Returns whether more than three quarters of the limit is in use, so that stalled clients should release their
+     * share.
+     */
     boolean isShort() {
         return bytes.get() > bytesMax / 4 * 3;
     }

@@ -9,11 +9,11 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * The one queue between the watch hub and a client's stream: whatever is offered goes out in that order, as fast as the
- * client takes it. Drained on the connection's event loop only, one drain at a time.
+ * The FIFO queue between the watch hub and a client's stream, with flow control. It is drained only on the connection's
+ * event loop, by one drain at a time.
  *
- * <p>Thread-safe. Its lock guards its fields and is never held while something is sent, or given back: that may wake
- * other queues.
+ * <p>Thread-safe. The monitor guards the fields and is never held while a frame is sent or released, because that may
+ * wake other queues.
  */
 final class WatchQueue {
     private final Executor loop;
@@ -25,20 +25,22 @@ final class WatchQueue {
 
     private final ArrayDeque<EncodedReply> frames = new ArrayDeque<>();
     private long bytes;
-    /** A drain is scheduled or under way; whoever sets it owns the drain. */
+    /** Whether a drain is scheduled or running. The thread that sets the flag schedules the drain. */
     private boolean draining;
-    /** Somebody was told that there is no room, and hears when there is again. */
+    /** Whether {@link #hasRoom} returned false, so that the {@code onRoom} callback is due. */
     private boolean roomAwaited;
 
     private boolean closed;
-    /** Looks since the client took anything. */
+    /** The number of stall checks since the client last accepted a frame. */
     private int looks;
 
     /**
-     * @param clientReady whether the transport takes more; {@link #resume} must follow when it does again
-     * @param onRoom called on the loop when there is room after {@link #hasRoom} said there is none
-     * @param bytesMax beyond which there is no room for more events
-     * @param memory that of all queues; while it is full there is no room either
+     * Creates the queue.
+     *
+     * @param clientReady whether the transport accepts more; call {@link #resume} when it becomes ready again
+     * @param onRoom called on the event loop when there is capacity after {@link #hasRoom} returned false
+     * @param bytesMax the size at which this queue is full
+     * @param memory the memory shared by all queues; this queue is also full while that memory is exhausted
      */
     WatchQueue(
             Executor loop,
@@ -80,7 +82,7 @@ final class WatchQueue {
         return true;
     }
 
-    /** The client may take more now. */
+    /** Schedules a drain if there is work and none is running. */
     void resume() {
         synchronized (this) {
             if (draining || closed || (frames.isEmpty() && !roomAwaited)) {
@@ -102,7 +104,10 @@ final class WatchQueue {
         dropped.forEach(EncodedReply::written);
     }
 
-    /** One more look: for how many the client has taken nothing of what waits for it. */
+    /**
+     * Runs one stall check. Returns the number of consecutive checks in which frames were queued and the client
+     * accepted none.
+     */
     synchronized int look() {
         looks = frames.isEmpty() ? 0 : looks + 1;
         return looks;
@@ -118,7 +123,7 @@ final class WatchQueue {
             synchronized (this) {
                 next = clientReady.getAsBoolean() ? frames.poll() : null;
                 if (next == null) {
-                    // given up under the lock: an offer from here on schedules a drain of its own
+                    // Clear the flag under the lock, so that any later offer schedules a new drain.
                     draining = false;
                     break;
                 }
@@ -126,14 +131,17 @@ final class WatchQueue {
                 looks = 0;
             }
             client.accept(next);
-            next.written(); // also where the call was over, and it went nowhere
+            next.written(); // also if the call had ended and the frame was dropped
         }
         if (takeRoomAwaited()) {
             onRoom.run();
         }
     }
 
-    /** Half empty, so that the hub is not called back for every frame that leaves. */
+    /**
+     * Returns whether to call {@code onRoom} now. Waits until the queue is half empty, so that the hub is not notified
+     * for every frame.
+     */
     private synchronized boolean takeRoomAwaited() {
         boolean call = roomAwaited && !closed && bytes <= bytesMax / 2 && !memory.isFull();
         if (call) {

@@ -20,14 +20,16 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
-/** etcd's Watch service. Its responses are {@link EncodedReply}s, encoded already. Thread-safe. */
+/** etcd's Watch service. Its responses are pre-encoded {@link EncodedReply} objects. Thread-safe. */
 final class WatchService implements BindableService {
-    /** How much a client may leave unread before its watches go back to catching up. */
+    /** The bytes that may be queued for one client before its watches fall back to catching up from the history. */
     static final long QUEUE_BYTES_MAX = 4L << 20;
 
     static final int STALLED_LOOKS = 2;
 
-    /** UNAVAILABLE has clients resume their watches; anything else would end them. */
+    /**
+     * The error for a stalled client. Clients resume their watches after UNAVAILABLE; any other code would end them.
+     */
     private static final Status UNREAD = Status.UNAVAILABLE.withDescription(
             "etcdserver: the client leaves the events of its watches unread, and their memory is needed; watch again"
                     + " from the last one that was read");
@@ -39,8 +41,11 @@ final class WatchService implements BindableService {
     private final WatchMemory memory;
 
     /**
-     * @param queueBytesMax how much one client may leave unread before its watches go back to catching up
-     * @param queuesBytesMax the same for all clients together
+     * Creates the service.
+     *
+     * @param queueBytesMax the bytes that may be queued for one client before its watches fall back to catching up from
+     *     the history
+     * @param queuesBytesMax the bytes that may be queued for all clients together
      */
     WatchService(
             Function<WatchSink, WatchStream> store, WatchEncoder encoder, long queueBytesMax, long queuesBytesMax) {
@@ -68,9 +73,9 @@ final class WatchService implements BindableService {
     }
 
     /**
-     * Looks who takes nothing. Where the memory of all is short, streams end whose clients have not for
-     * {@link #STALLED_LOOKS} looks, those that hold the most first; their clients resume behind the last event they
-     * read. To be called once a second.
+     * Checks for stalled clients; must be called once a second. While watch memory is low, closes the streams whose
+     * clients have read nothing for {@link #STALLED_LOOKS} checks, largest queue first. Those clients resume after the
+     * last event they read.
      */
     void look() {
         List<Stalled> stalled = open.stream()
@@ -86,14 +91,18 @@ final class WatchService implements BindableService {
         }
     }
 
-    /** @param bytes what waits for it, as it was when it was looked at */
+    /**
+     * A stalled stream.
+     *
+     * @param bytes the size of its queue at the time of the check
+     */
     private record Stalled(WatchCall watch, long bytes) {}
 
     long queuedBytes() {
         return memory.bytes();
     }
 
-    /** Tells every client that the server goes; streams of watches would never end by themselves. */
+    /** Closes all streams with the "server stopped" status. Watch streams never end otherwise. */
     void stop() {
         for (WatchCall watch : open) {
             watch.close(StatusMapper.STOPPED);

@@ -26,15 +26,22 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongConsumer;
 
-/** A method's messages as JSON. Fields are read under either of their names, and what no field has is passed over. */
+/**
+ * The JSON encoding of one gRPC method's messages. Requests may use the proto or the lowerCamelCase name of a field.
+ * Unknown fields are ignored.
+ */
 public final class JsonForm implements HttpForm {
-    /** What a value takes at most while it is read, beside its text. */
+    /** An upper estimate of the heap that parsing one JSON value takes, excluding its text. */
     private static final int VALUE_BYTES = 256;
 
     private final MethodDescriptor<?, ?> method;
     private final ProtoMethodDescriptorSupplier schema;
 
-    /** @param method one that was generated from a schema */
+    /**
+     * Creates the encoding for a method.
+     *
+     * @param method a method that was generated from a proto file
+     */
     public JsonForm(MethodDescriptor<?, ?> method) {
         if (!(method.getSchemaDescriptor() instanceof ProtoMethodDescriptorSupplier known)) {
             throw new IllegalArgumentException(method.getFullMethodName() + " has no schema");
@@ -43,12 +50,17 @@ public final class JsonForm implements HttpForm {
         this.schema = known;
     }
 
-    /** Looked up late, as a start takes a tenth of a second longer with the schema in memory. */
+    /**
+     * Returns the method's descriptor. It is resolved lazily, because loading the schemas would add 100 ms to startup.
+     */
     private Descriptors.MethodDescriptor schema() {
         return schema.getMethodDescriptor();
     }
 
-    /** One message where the method takes one, the empty one if there is nothing; else all that follow each other. */
+    /**
+     * Parses the body into encoded requests: one for a unary request, or all consecutive JSON values for a client
+     * stream. A blank body yields one empty message.
+     */
     @Override
     public List<byte[]> requests(InputStream body, LongConsumer memory) {
         Descriptor type = schema().getInputType();
@@ -73,7 +85,7 @@ public final class JsonForm implements HttpForm {
         return new BufferedReader(new InputStreamReader(body, StandardCharsets.UTF_8));
     }
 
-    /** Leaves {@code text} where its first sign is. */
+    /** Returns whether {@code text} is blank, leaving the reader at the first non-whitespace character. */
     private static boolean isBlank(Reader text) throws IOException {
         int next;
         do {
@@ -90,10 +102,13 @@ public final class JsonForm implements HttpForm {
         return text.contains("base64") ? "keys, values and other bytes are to be written in base64" : text;
     }
 
-    /** Counts the values that become objects: of many small ones, they take a hundred times the text's size. */
+    /**
+     * Estimates the heap needed to parse the body by counting its JSON values. Many small values can take a hundred
+     * times the size of the text.
+     */
     private static long bytesToRead(Reader text, boolean many) throws IOException {
         JsonReader json = new JsonReader(text);
-        json.setStrictness(Strictness.LENIENT); // as who reads the messages
+        json.setStrictness(Strictness.LENIENT); // like the parser of the messages
         long values = 0;
         int depth = 0;
         do {

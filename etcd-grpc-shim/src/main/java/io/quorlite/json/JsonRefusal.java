@@ -6,14 +6,18 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponseStatus;
 import io.quorlite.server.HttpReply;
 import java.util.Objects;
 
-/** Refusals as gRPC's gateways tell them. Older ones have other fields than newer ones; here clients find either. */
+/** Formats errors as grpc-gateway does. Includes the fields of both older and newer gateway versions. */
 final class JsonRefusal {
-    /** What a client closed before it had an answer; not among the registered ones. */
+    /** The nonstandard HTTP status for a request that the client cancelled before the response. */
     private static final int CLIENT_CLOSED = 499;
 
     private JsonRefusal() {}
 
-    /** @param inStream whether answers come in a stream, in which a refusal is one more line */
+    /**
+     * Returns the HTTP response for an error.
+     *
+     * @param inStream whether the method streams its responses, so that the error is one more line of the stream
+     */
     static HttpReply of(Status status, boolean inStream) {
         int code = status.getCode().value();
         int http = http(status.getCode());

@@ -13,15 +13,18 @@ import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes an encoded message as JSON while it reads it: fields under their names in the schema, what has its default left
- * out, numbers of 64 bits and bytes as text. protobuf's own printer first makes objects of the message and then one long
- * text, which takes a list of 10 MB a quarter of a second and several times its memory. For one message.
+ * Converts one encoded protobuf message to JSON in a single streaming pass. Fields have their proto names, default
+ * values are omitted, and 64-bit integers and bytes are strings. protobuf's own printer builds message objects and then
+ * one long string, which for a 10 MB range takes 250 ms and several times that memory.
  *
- * <p>A field that is repeated is expected in one piece, as every encoder has it.
+ * <p>The elements of a repeated field must be contiguous, as encoders write them.
  */
 final class JsonWriter {
     private static final int BUFFER_BYTES = 8 << 10;
-    /** Bytes that become text at once, a multiple of three so that padding comes last. */
+    /**
+     * The number of bytes that are Base64-encoded at once. A multiple of three, so that padding appears only at the
+     * end.
+     */
     private static final int STEP_BYTES = 3 << 10;
 
     private static final byte[] HEX = "0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
@@ -36,7 +39,7 @@ final class JsonWriter {
         this.target = target;
     }
 
-    /** @param before text of one byte a letter, as is {@code after} */
+    /** Writes {@code message} as JSON, between the ASCII strings {@code before} and {@code after}. */
     static void write(Descriptor type, InputStream message, String before, String after, OutputStream target)
             throws IOException {
         JsonWriter writer = new JsonWriter(message, target);
@@ -52,7 +55,7 @@ final class JsonWriter {
         for (int tag = message.readTag(); tag != 0; tag = message.readTag()) {
             FieldDescriptor field = type.findFieldByNumber(WireFormat.getTagFieldNumber(tag));
             if (field == null) {
-                message.skipField(tag); // a newer member's
+                message.skipField(tag); // a field from a newer version
             } else {
                 begin(field, last);
                 values(field, tag);
@@ -160,7 +163,7 @@ final class JsonWriter {
         put('"');
     }
 
-    /** UTF-8 stays as it is, but for what JSON has signs of its own for. */
+    /** Writes UTF-8 bytes as a JSON string, escaping only what JSON requires. */
     private void text(byte[] utf8) throws IOException {
         put('"');
         for (byte b : utf8) {

@@ -1,6 +1,6 @@
 /**
- * The messages of gRPC's methods as JSON, for clients that have HTTP alone: {@link io.quorlite.json.JsonForm} is what the
- * server asks. Fields and values are those of protobuf's mapping to JSON, refusals those of gRPC's gateways.
+ * JSON encoding of gRPC messages, for plain HTTP clients. The server's entry point is
+ * {@link io.quorlite.json.JsonForm}. Messages follow protobuf's JSON mapping, and errors follow grpc-gateway's format.
  */
 @NullMarked
 package io.quorlite.json;

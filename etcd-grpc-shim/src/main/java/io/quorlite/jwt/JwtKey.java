@@ -12,7 +12,7 @@ import java.util.Optional;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
-/** A key that tokens are signed with, and known by, with one method. Immutable and thread-safe. */
+/** A key and algorithm for signing and verifying JSON Web Tokens. Immutable and thread-safe. */
 public final class JwtKey {
     private final JwtMethod method;
     private final @Nullable Key signing;
@@ -30,10 +30,12 @@ public final class JwtKey {
     }
 
     /**
-     * @param method as RFC 7518 names it: HS, RS, PS or ES with 256, 384 or 512
-     * @param own what signs: a private key in PEM, for HS any bytes; null where tokens are only known
-     * @param open the public key in PEM, or its certificate; null to have it from the private one
-     * @throws IllegalArgumentException in words for a person, if they cannot be used together
+     * Creates a key.
+     *
+     * @param method the RFC 7518 algorithm name: HS, RS, PS or ES with 256, 384 or 512
+     * @param own the signing key: a PEM private key, or any secret bytes for HS; null to verify only
+     * @param open the PEM public key or certificate; null to derive it from the private key
+     * @throws IllegalArgumentException if the algorithm and keys do not match; the message is suitable for users
      */
     public static JwtKey of(String method, byte @Nullable [] own, byte @Nullable [] open) {
         JwtMethod known = JwtMethod.of(method);
@@ -67,12 +69,16 @@ public final class JwtKey {
         return key;
     }
 
-    /** Whether it makes tokens, too. */
+    /** Returns whether this key can sign as well as verify. */
     public boolean signs() {
         return signing != null;
     }
 
-    /** @throws IllegalStateException if this key {@link #signs} nothing */
+    /**
+     * Returns a signed token with the given claims.
+     *
+     * @throws IllegalStateException if this key can only verify (see {@link #signs})
+     */
     public String sign(JsonObject claims) {
         if (signing == null) {
             throw new IllegalStateException("a public key signs nothing");
@@ -85,7 +91,7 @@ public final class JwtKey {
         }
     }
 
-    /** The claims of a token that was signed with this key; empty for any other text. */
+    /** Returns the claims of a token that was signed with this key, or empty for any other string. */
     public Optional<JsonObject> read(String token) {
         String[] parts = token.split("\\.", -1);
         if (parts.length != 3) {

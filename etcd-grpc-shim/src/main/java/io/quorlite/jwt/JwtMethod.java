@@ -11,7 +11,7 @@ import java.security.spec.MGF1ParameterSpec;
 import java.security.spec.PSSParameterSpec;
 import javax.crypto.Mac;
 
-/** How a token is signed, by its name in RFC 7518. */
+/** The JWT signature algorithms, with their RFC 7518 names. */
 enum JwtMethod {
     HS256,
     HS384,
@@ -31,7 +31,11 @@ enum JwtMethod {
     private final String family = name().substring(0, 2);
     private final int hashBits = Integer.parseInt(name().substring(2));
 
-    /** @throws IllegalArgumentException in words for a person, if there is none of that name */
+    /**
+     * Returns the algorithm with the given name.
+     *
+     * @throws IllegalArgumentException if the name is unknown; the message is suitable for users
+     */
     static JwtMethod of(String name) {
         for (JwtMethod method : values()) {
             if (method.name().equals(name)) {
@@ -49,7 +53,11 @@ enum JwtMethod {
         return family.equals("ES") ? "EC" : "RSA";
     }
 
-    /** @throws IllegalArgumentException if that key is for another method */
+    /**
+     * Checks that an EC key uses this algorithm's curve.
+     *
+     * @throws IllegalArgumentException if it uses another curve
+     */
     void require(Key key) {
         int curve = hashBits == 512 ? P521 : hashBits;
         if (key instanceof ECKey point && point.getParams().getOrder().bitLength() != curve) {

@@ -34,8 +34,8 @@ import org.bouncycastle.util.io.pem.PemObject;
 import org.bouncycastle.util.io.pem.PemReader;
 
 /**
- * Reads keys of one algorithm from PEM: PKCS#8 and OpenSSL's older forms, without a password. Failures are {@link
- * IllegalArgumentException}s in words for a person.
+ * Reads unencrypted PEM keys of one algorithm, in PKCS#8 or OpenSSL's traditional formats. Failures are
+ * {@link IllegalArgumentException}s with messages that are suitable for users.
  *
  * @param algorithm EC or RSA
  */
@@ -49,14 +49,14 @@ record PemKeys(String algorithm) {
                                         .getEncoded())));
     }
 
-    /** The public key that belongs to a private one. */
+    /** Derives the public key from a PEM private key. */
     PublicKey publicKeyOf(byte[] pem) {
         return read(
                 "private",
                 () -> publicKey(SubjectPublicKeyInfoFactory.createSubjectPublicKeyInfo(open(parameters(pem)))));
     }
 
-    /** That of a certificate, too. */
+    /** Reads a public key from a PEM public key or certificate. */
     PublicKey publicKey(byte[] pem) {
         return read("public", () -> {
             PemObject object = find(pem, "PUBLIC KEY", "CERTIFICATE");
@@ -105,7 +105,10 @@ record PemKeys(String algorithm) {
         throw new IllegalArgumentException("a key of another algorithm");
     }
 
-    /** OpenSSL writes the parameters of a curve before the key: what is no key is passed over. */
+    /**
+     * Returns the first PEM object of one of the given types. Skips others, such as the curve parameters that OpenSSL
+     * writes before a key.
+     */
     private static PemObject find(byte[] pem, String... types) throws IOException {
         try (PemReader reader =
                 new PemReader(new InputStreamReader(new ByteArrayInputStream(pem), StandardCharsets.UTF_8))) {

@@ -1,6 +1,6 @@
 /**
- * JSON Web Tokens in their compact form (RFC 7519), signed by the JDK: {@link io.quorlite.jwt.JwtKey}. What the claims mean,
- * and how long they hold, is for others to say.
+ * Signs and verifies JSON Web Tokens in compact form (RFC 7519) with the JDK's cryptography; see
+ * {@link io.quorlite.jwt.JwtKey}. Callers interpret the claims and check expiry.
  */
 @NullMarked
 package io.quorlite.jwt;

@@ -12,8 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Accepts as many connections as there may be; newcomers wait in the system's queue until others end. First in the
- * pipelines of the channels that listen, which share it. Thread-safe.
+ * Limits the number of open connections. At the limit it stops accepting, so new connections wait in the kernel's
+ * backlog until others close. It must be first in the pipelines of the listening channels, which share one instance.
+ * Thread-safe.
  */
 @ChannelHandler.Sharable
 public final class AcceptLimit extends ChannelInboundHandlerAdapter {
@@ -25,7 +26,11 @@ public final class AcceptLimit extends ChannelInboundHandlerAdapter {
     private final AtomicBoolean told = new AtomicBoolean();
     private final Set<Channel> paused = ConcurrentHashMap.newKeySet();
 
-    /** @param clients whose connections they are, for the log */
+    /**
+     * Creates the limit.
+     *
+     * @param clients a description of the clients, for the log
+     */
     public AcceptLimit(String clients, int max) {
         this.clients = clients;
         this.max = max;
@@ -51,7 +56,7 @@ public final class AcceptLimit extends ChannelInboundHandlerAdapter {
         listening.config().setAutoRead(false);
         paused.add(listening);
         if (open.get() < max) {
-            resume(); // one ended before it could know of this
+            resume(); // a connection closed before it could see the pause
         }
     }
 

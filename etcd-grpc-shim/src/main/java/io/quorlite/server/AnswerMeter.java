@@ -14,25 +14,30 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 
 /**
- * Counts what clients leave unread of their answers, and how many streams they hold open. Stands where messages are
- * bytes. Thread-safe.
+ * An interceptor factory that accounts for unread response bytes and limits the number of long-lived calls. It must be
+ * installed at a layer where messages are encoded bytes. Thread-safe.
  */
 final class AnswerMeter {
-    /** The smallest buffer that gRPC puts an answer in. */
+    /** The smallest buffer that gRPC allocates for a response. */
     private static final int BUFFER_BYTES_MIN = 4 << 10;
 
     private final int streamsMax;
     private final AtomicInteger streams = new AtomicInteger();
 
-    /** @param streamsMax watches, keep-alives, waits and the like that may be open at once, all clients together */
+    /**
+     * Creates the meter.
+     *
+     * @param streamsMax the limit of long-lived calls (watches, keep-alives, lock waits and so on) over all clients
+     */
     AnswerMeter(int streamsMax) {
         this.streamsMax = streamsMax;
     }
 
     /**
-     * Counts the calls of clients that are told in {@code words} of a refusal.
+     * Returns the metering interceptor for one service family.
      *
-     * @param waits as {@link ServiceFamily#waits}
+     * @param words creates the family's error for a call over the limit
+     * @param waits whether a unary method may wait indefinitely; see {@link ServiceFamily#waits}
      */
     ServerInterceptor refusingIn(Refusals words, Predicate<String> waits) {
         return new ServerInterceptor() {
@@ -84,7 +89,8 @@ final class AnswerMeter {
         }
 
         /**
-         * Counts the answer when gRPC has its bytes: a list's own memory is given back by then, and would count twice.
+         * Sends the response and counts it afterwards. By then a range response has released its own chunks, which
+         * would otherwise count twice.
          */
         @Override
         public void sendMessage(R message) {
@@ -95,7 +101,8 @@ final class AnswerMeter {
     }
 
     /**
-     * A stream that takes more has passed on what it was given before, but for 32 KiB at most, which are not counted.
+     * A metered streaming call. If the transport is ready, everything sent earlier counts as read; at most 32 KiB of it
+     * may still be buffered.
      */
     private static final class MeteredStream<Q, R> extends MeteredCall<Q, R> {
         MeteredStream(ServerCall<Q, R> call, ClientConnection.Unread unread) {
@@ -106,7 +113,7 @@ final class AnswerMeter {
         public void sendMessage(R message) {
             super.sendMessage(message);
             if (isReady()) {
-                unread.taken(); // else the listener hears when it is
+                unread.taken(); // otherwise the listener's onReady does this
             }
         }
     }

@@ -10,18 +10,18 @@ import io.grpc.netty.shaded.io.netty.util.ReferenceCountUtil;
 import io.quorlite.datastore.DatastoreException;
 
 /**
- * Takes memory for metadata while they arrive: HTTP/2 keeps them until their last frame is there, which a client may
- * never send. They have it from the same bound as answers. Stands right before HTTP/2; the first frame of a request, 16
- * KiB at most, is not counted.
+ * Charges incoming gRPC metadata to the response memory limit. HTTP/2 buffers a header block until its last frame,
+ * which a client may never send. This handler is placed directly before the HTTP/2 handler. A request's first frame, at
+ * most 16 KiB, is not counted.
  */
 final class ArrivingMetadata extends ChannelInboundHandlerAdapter {
-    /** Beside what came there is what it is decoded to. */
+    /** Each header byte is held twice: as received and as decoded. */
     private static final int COPIES = 2;
 
     private static final String FAREWELL =
             "the server has no memory left for requests with so much metadata; connect again and try later";
 
-    // a frame's header: 3 bytes of length, 1 of type, 1 of flags, 4 of the stream's number
+    // HTTP/2 frame header: length (3 bytes), type (1), flags (1), stream ID (4).
     private static final int TYPE_AT = 3;
     private static final int FLAGS_AT = 4;
 
@@ -29,7 +29,7 @@ final class ArrivingMetadata extends ChannelInboundHandlerAdapter {
     private final UnreadAnswers memory;
     private final byte[] header = new byte[Http2CodecUtil.FRAME_HEADER_LENGTH];
     private int headerLength;
-    /** Bytes to come before the next frame begins. */
+    /** The number of bytes before the next frame starts. */
     private int rest = Http2CodecUtil.connectionPrefaceBuf().readableBytes();
 
     private long taken;
@@ -82,7 +82,7 @@ final class ArrivingMetadata extends ChannelInboundHandlerAdapter {
     private void frameBegins() {
         rest = (header[0] & 0xff) << 16 | (header[1] & 0xff) << 8 | (header[2] & 0xff);
         if (header[TYPE_AT] != Http2FrameTypes.CONTINUATION) {
-            giveBack(); // whatever came before is complete
+            giveBack(); // any previous header block is complete
             return;
         }
         lastFrame = (header[FLAGS_AT] & Http2Flags.END_HEADERS) != 0;

@@ -6,7 +6,10 @@ import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What is written becomes buffers of some size, so that a long answer needs no long array. Not thread-safe. */
+/**
+ * An output stream that collects its data in buffers of limited size, so that a large response needs no large array.
+ * Not thread-safe.
+ */
 final class BodyParts extends OutputStream {
     private static final int PART_BYTES = 64 << 10;
 
@@ -33,7 +36,7 @@ final class BodyParts extends OutputStream {
     private ByteBuf room(int more) {
         ByteBuf last = parts.isEmpty() ? null : parts.get(parts.size() - 1);
         if (last != null && last.readableBytes() + more <= PART_BYTES) {
-            return last; // it grows
+            return last; // the buffer grows on demand
         }
         ByteBuf next = allocator.buffer(parts.isEmpty() ? more : Math.max(more, PART_BYTES));
         parts.add(next);
@@ -44,7 +47,7 @@ final class BodyParts extends OutputStream {
         return bytes;
     }
 
-    /** The caller's from now on. */
+    /** Returns the buffers, whose ownership passes to the caller. */
     List<ByteBuf> parts() {
         return parts;
     }

@@ -18,12 +18,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the calls of a server's methods and the bytes of their messages, where gRPC follows streams: refused and
- * malformed ones are seen, too. Calls of methods that are not there are not counted, as anybody may name those.
- * Thread-safe.
+ * Per-method call metrics and message byte counts. They are collected in a gRPC stream tracer, so rejected and
+ * malformed calls are included. Calls to unknown methods are not counted, because clients can invent any number of
+ * names. Thread-safe.
  */
 public final class CallCounts extends ServerStreamTracer.Factory {
-    /** What Prometheus's clients use where nothing else is said. */
+    /** The latency buckets: the defaults of the Prometheus client libraries. */
     private static final long[] HANDLING_MILLIS = {5, 10, 25, 50, 100, 250, 500, 1_000, 2_500, 5_000, 10_000};
 
     private static final Metadata.Key<String> TRACE_PARENT =
@@ -36,7 +36,7 @@ public final class CallCounts extends ServerStreamTracer.Factory {
     private final LongAdder sentBytes = new LongAdder();
     private volatile @Nullable CallListener listener;
 
-    /** Who hears of all calls that begin from now on; null for nobody. */
+    /** Sets the listener that is notified of calls that start from now on; null removes it. */
     public void listener(@Nullable CallListener listener) {
         this.listener = listener;
     }
@@ -51,19 +51,19 @@ public final class CallCounts extends ServerStreamTracer.Factory {
         }
     }
 
-    /** All methods that are served, by name. */
+    /** Returns the metrics of all served methods, sorted by full method name. */
     public List<Method> methods() {
         return methods.values().stream()
                 .sorted(Comparator.comparing(method -> method.descriptor.getFullMethodName()))
                 .toList();
     }
 
-    /** Of messages, without what HTTP/2 and TLS add. */
+    /** Returns the bytes of all received messages, excluding HTTP/2 and TLS overhead. */
     public long receivedBytes() {
         return receivedBytes.sum();
     }
 
-    /** Of messages, without what HTTP/2 and TLS add. */
+    /** Returns the bytes of all sent messages, excluding HTTP/2 and TLS overhead. */
     public long sentBytes() {
         return sentBytes.sum();
     }
@@ -78,7 +78,7 @@ public final class CallCounts extends ServerStreamTracer.Factory {
         return hearing == null ? new Call(method) : new HeardCall(method, hearing, headers.get(TRACE_PARENT));
     }
 
-    /** Of one method's calls. */
+    /** The metrics of one gRPC method. */
     public static final class Method {
         private final MethodDescriptor<?, ?> descriptor;
         private final LongAdder started = new LongAdder();
@@ -94,7 +94,7 @@ public final class CallCounts extends ServerStreamTracer.Factory {
             this.descriptor = descriptor;
         }
 
-        /** With its package. */
+        /** Returns the fully qualified service name. */
         public String service() {
             return String.valueOf(descriptor.getServiceName());
         }
@@ -111,12 +111,15 @@ public final class CallCounts extends ServerStreamTracer.Factory {
             return started.sum();
         }
 
-        /** Calls that ended with {@code code}. */
+        /** Returns the number of calls that ended with {@code code}. */
         public long handled(Status.Code code) {
             return handled[code.value()].sum();
         }
 
-        /** From a call's arrival until its last byte has left, or its client has. */
+        /**
+         * Returns the latency histogram, measured from a call's arrival until its last byte is sent or its client
+         * disconnects.
+         */
         public Durations handling() {
             return handling;
         }

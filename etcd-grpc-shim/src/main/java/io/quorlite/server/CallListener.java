@@ -2,16 +2,16 @@ package io.quorlite.server;
 
 import org.jspecify.annotations.Nullable;
 
-/** Hears of each call that has ended, on the thread that serves its connection: it must neither block nor fail. */
+/** A listener for completed calls. It runs on the connection's event loop and must neither block nor throw. */
 @FunctionalInterface
 public interface CallListener {
     /**
-     * A call that has ended.
+     * Reports a completed call.
      *
-     * @param method with its package and service, such as {@code etcdserverpb.KV/Put}
-     * @param traceParent by which the client says whose part the call is, in the form of W3C's trace context; null for none
-     * @param nanos from its arrival until its last byte has left, or its client has
-     * @param code gRPC's number for how it ended
+     * @param method the full method name, such as {@code etcdserverpb.KV/Put}
+     * @param traceParent the client's W3C {@code traceparent} header, or null if it sent none
+     * @param nanos the time from the call's arrival until its last byte was sent or its client disconnected
+     * @param code the numeric gRPC status code
      */
     void ended(String method, @Nullable String traceParent, long nanos, int code);
 }

@@ -10,13 +10,16 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a call comes from, as far as its connection says.
+ * The connection-level identity of a call.
  *
- * @param certificate that the client showed; null without TLS
- * @param local whether it came through a Unix socket, whose permissions let the client in
+ * @param certificate the client's certificate, or null without TLS
+ * @param local whether the call came over a Unix socket, to which file permissions control access
  */
 public record CallOrigin(@Nullable X509Certificate certificate, boolean local) {
-    /** Whoever serves calls in another way than over a connection of this server's sets it. */
+    /**
+     * The call attribute that holds the origin. Code that serves calls without one of this server's connections must
+     * set it itself.
+     */
     public static final Attributes.Key<CallOrigin> KEY = Attributes.Key.create("call-origin");
 
     private static final CallOrigin UNKNOWN = new CallOrigin(null, false);

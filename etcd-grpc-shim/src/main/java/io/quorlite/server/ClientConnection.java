@@ -15,19 +15,22 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A client's connection with what it leaves unread. Thread-safe. */
+/** A client connection and the accounting of its unread responses. Thread-safe. */
 public final class ClientConnection {
     static final Attributes.Key<ClientConnection> KEY = Attributes.Key.create("client-connection");
 
-    /** A client that took nothing for so many looks is a slow one. */
+    /** The number of consecutive checks without progress after which a client counts as stalled. */
     static final int STALLED_LOOKS = 5;
 
     private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
 
-    /** The number of whatever call a connection of HTTP/1.1 serves, one after the other. */
+    /** The stream ID used for every call on an HTTP/1.1 connection, which serves one call at a time. */
     static final int ONLY_STREAM = 0;
 
-    /** An answer of this size is looked at by itself: its client may go on taking others, and never this one. */
+    /**
+     * The size from which a response is checked for stalls individually, because a client may keep reading other
+     * streams but never this one.
+     */
     private static final int LARGE_BYTES = 64 << 10;
 
     private final Channel channel;
@@ -35,12 +38,13 @@ public final class ClientConnection {
     private final UnreadAnswers all;
     private final AtomicLong unread = new AtomicLong();
     /**
-     * Calls that sent a large answer since the last look, and those that it found unread, by their streams' numbers.
+     * The calls with a large response that was sent since the last check or was still unread at that check, by stream
+     * ID.
      */
     private final Map<Integer, Unread> large = new ConcurrentHashMap<>(1);
 
     private volatile boolean taken;
-    private int looks; // since the client took anything; guarded by whoever looks, which is one
+    private int looks; // checks without progress; used only by the checking thread
 
     private ClientConnection(Channel channel, @Nullable GrpcHttp2ConnectionHandler http2, UnreadAnswers all) {
         this.channel = channel;
@@ -48,7 +52,11 @@ public final class ClientConnection {
         this.all = all;
     }
 
-    /** @param http2 null for a connection of HTTP/1.1 */
+    /**
+     * Creates a connection and registers it with {@code all} until its channel closes.
+     *
+     * @param http2 null for an HTTP/1.1 connection
+     */
     static ClientConnection open(Channel channel, @Nullable GrpcHttp2ConnectionHandler http2, UnreadAnswers all) {
         ClientConnection connection = new ClientConnection(channel, http2, all);
         all.add(connection);
@@ -56,19 +64,22 @@ public final class ClientConnection {
         return connection;
     }
 
-    /** The event loop that {@code call} is served on; where it came another way, nothing but the calling thread. */
+    /** Returns the event loop that serves {@code call}, or a direct executor if the call has no client connection. */
     public static Executor loopOf(ServerCall<?, ?> call) {
         ClientConnection connection = call.getAttributes().get(KEY);
         return connection == null ? Runnable::run : connection.channel.eventLoop();
     }
 
-    /** To be called where a call begins, on the event loop: its stream is the last that the client opened. */
+    /**
+     * Starts the accounting for a new call. Must be called on the event loop when the call starts, because it takes the
+     * client's newest stream as the call's stream.
+     */
     Unread begin() {
         return new Unread(
                 this, http2 == null ? ONLY_STREAM : http2.connection().remote().lastStreamCreated());
     }
 
-    /** What one call has sent and its client has yet to take. */
+    /** The response bytes of one call that the client has not read yet. */
     static final class Unread {
         private static final long ENDED = -1;
 
@@ -76,7 +87,7 @@ public final class ClientConnection {
         private final int stream;
         private final AtomicLong bytes = new AtomicLong();
         private volatile boolean leaving;
-        private int looks; // guarded as the connection's
+        private int looks; // used only by the checking thread
 
         private Unread(ClientConnection connection, int stream) {
             this.connection = connection;
@@ -88,7 +99,7 @@ public final class ClientConnection {
             do {
                 now = bytes.get();
                 if (now == ENDED) {
-                    return; // nobody takes it any more, and gRPC drops it
+                    return; // the call has ended, so gRPC drops the message
                 }
             } while (!bytes.compareAndSet(now, now + more));
             connection.sent(more);
@@ -97,7 +108,7 @@ public final class ClientConnection {
             }
         }
 
-        /** The client has taken all that was sent. */
+        /** Records that the client has read everything sent so far. */
         void taken() {
             long now = bytes.get();
             if (now > 0 && bytes.compareAndSet(now, 0)) {
@@ -105,7 +116,7 @@ public final class ClientConnection {
             }
         }
 
-        /** The call is over. */
+        /** Releases the call's bytes because the call has ended. */
         void end() {
             long now = bytes.getAndSet(ENDED);
             if (now > 0) {
@@ -117,7 +128,7 @@ public final class ClientConnection {
             return bytes.get() >= LARGE_BYTES;
         }
 
-        /** One more look; counts those since the client last took a part. */
+        /** Runs one stall check, and returns the number of checks since the client last read part of this response. */
         private int look() {
             looks = leaving ? 0 : looks + 1;
             leaving = false;
@@ -125,7 +136,10 @@ public final class ClientConnection {
         }
     }
 
-    /** A part of the answer on {@code stream} leaves, as the client has taken what left before. */
+    /**
+     * Records progress: part of the response on {@code stream} is being written, so the client has read the previous
+     * part.
+     */
     void leaves(int stream) {
         if (!taken) {
             taken = true;
@@ -153,7 +167,10 @@ public final class ClientConnection {
         return unread.get();
     }
 
-    /** One more look: whether the client took nothing for some looks, or has left a large answer alone for so long. */
+    /**
+     * Runs one stall check. Returns whether the client has read nothing at all, or nothing of some large response, for
+     * {@link #STALLED_LOOKS} checks.
+     */
     boolean isStalled() {
         looks = taken || unread.get() <= 0 ? 0 : looks + 1;
         taken = false;
@@ -165,16 +182,16 @@ public final class ClientConnection {
         return stalled;
     }
 
-    /** Closes the connection, as the memory of its answers is needed now. */
+    /** Closes the connection to reclaim the memory of its unread responses. */
     void letGo(String why) {
         close((unreadBytes() >> 10) + " KiB of answers were not read", why);
     }
 
     /**
-     * Closes the connection, whatever is under way on it.
+     * Closes the connection without waiting for calls in flight.
      *
-     * @param reason for the log
-     * @param why what the client is told
+     * @param reason the text for the log
+     * @param why the text for the client
      */
     void close(String reason, String why) {
         LOG.warn("the connection from {} is closed, as {}", channel.remoteAddress(), reason);
@@ -182,12 +199,12 @@ public final class ClientConnection {
             ChannelHandlerContext context =
                     http2 == null ? null : channel.pipeline().context(http2);
             if (http2 == null || context == null) {
-                ChannelHandlerContext first = channel.pipeline().firstContext(); // below who waits for answers to leave
+                // bypass handlers that wait for pending responses
+                ChannelHandlerContext first = channel.pipeline().firstContext();
                 var unused = first == null ? channel.close() : first.close();
                 return;
             }
-            // no error of HTTP/2's: clients take such a one for a refusal, while a write among the calls may have
-            // happened
+            // Send NO_ERROR: clients treat an HTTP/2 error as a rejection, but a write in flight may have been applied.
             var unusedWord = http2.goAway(
                     context,
                     http2.connection().remote().lastStreamCreated(),
@@ -195,7 +212,7 @@ public final class ClientConnection {
                     ByteBufUtil.writeUtf8(channel.alloc(), why),
                     context.newPromise());
             context.flush();
-            var unusedEnd = context.close(); // below gRPC, which would wait for the answers to be taken
+            var unusedEnd = context.close(); // bypass gRPC, which would wait for pending responses
         });
     }
 }

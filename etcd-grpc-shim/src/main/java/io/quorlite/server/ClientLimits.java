@@ -4,32 +4,32 @@ import io.grpc.netty.shaded.io.netty.util.internal.PlatformDependent;
 import io.quorlite.datastore.HeapLimits;
 
 /**
- * What all clients of a {@link GrpcServer} together may take of the process, so that the store always has what it
- * needs. The defaults follow from the heap, the memory outside of it and the descriptors that the process may have;
- * {@code docs/limits.md} lists them with all others.
+ * The resource limits that all clients of a {@link GrpcServer} share, so that they cannot starve the store. The
+ * defaults are derived from the process's heap, direct memory and file descriptor limit; see {@code docs/limits.md}.
+ * All values must be positive.
  *
- * @param connectionsMax connections that are served at once, where there are Unix sockets beside TCP half of them each;
- *     more wait in the system's queue until others end
- * @param streamsMax open watches' and keep-alives' streams; more are refused
- * @param answerBytesMax answers that clients have yet to read, and lists in the making; beyond them new lists are
- *     refused, and the slowest clients lose their connections
- * @param watchBytesMax events that wait for their watches' clients; beyond them streams that took nothing end, and
- *     resume where they were
+ * @param connectionsMax the limit of open connections, split equally if the server has both TCP and Unix sockets;
+ *     further connections wait in the kernel's backlog
+ * @param streamsMax the limit of open streams, such as watches and keep-alives; further streams are rejected
+ * @param answerBytesMax the memory in bytes for unread responses and for range responses under construction; above it,
+ *     new ranges are rejected and the slowest clients are disconnected
+ * @param watchBytesMax the memory in bytes for queued watch events; when it runs low, stalled streams are closed, and
+ *     their clients resume where they stopped
  */
 public record ClientLimits(int connectionsMax, int streamsMax, long answerBytesMax, long watchBytesMax) {
     /**
-     * Descriptors that are the store's: files it opens later, connections of its peers, the admin port's. etcd keeps
-     * 150.
+     * The file descriptors reserved for the store's later files, peer connections and the admin port. etcd also
+     * reserves 150.
      */
     static final int STORE_DESCRIPTORS = 150;
 
-    /** Even where a process has next to no descriptors, somebody must be able to ask it. */
+    /** The lowest connection limit, so that a process with almost no file descriptors is still reachable. */
     static final int CONNECTIONS_MIN = 16;
 
-    /** More than an idle connection takes of the heap: 5 KiB, and some times that with TLS. */
+    /** The heap budget per connection. An idle connection uses 5 KiB, and several times that with TLS. */
     static final int CONNECTION_BYTES = 32 << 10;
 
-    /** More than an idle stream with a watch takes: 1.5 KiB, and what it has just sent. */
+    /** The heap budget per stream. An idle stream with one watch uses 1.5 KiB, plus the data it has just sent. */
     static final int STREAM_BYTES = 4 << 10;
 
     private static final int STREAMS_MIN = 1_000;
@@ -47,13 +47,16 @@ public record ClientLimits(int connectionsMax, int streamsMax, long answerBytesM
         }
     }
 
-    /** What suits this process as it stands; asked for when a server starts, when the store has its files open. */
+    /**
+     * Returns the default limits for this process's current resources. Call it after the store has opened its files.
+     */
     public static ClientLimits ofThisProcess() {
         return of(Runtime.getRuntime().maxMemory(), PlatformDependent.maxDirectMemory(), Descriptors.ofThisProcess());
     }
 
     /**
-     * A quarter of the heap for connections, an eighth each for streams and their events; for answers half of the usable heap or of direct memory.
+     * Computes the default limits. Connections get a quarter of the heap, and streams and watch events an eighth each.
+     * Responses get half of the usable heap or of direct memory, whichever is smaller.
      */
     static ClientLimits of(long heapBytes, long directBytes, Descriptors descriptors) {
         long forClients = descriptors.max() - descriptors.open() - STORE_DESCRIPTORS;

@@ -17,13 +17,16 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * Mutual TLS on the TCP ports: every client shows a certificate, which is looked at after the handshake and again while
- * the connection lives, as it may have been revoked. Thread-safe.
+ * Mutual TLS for the TCP listeners. Every client must present a certificate. It is checked after the handshake and then
+ * every three seconds, to detect revocation. Thread-safe.
  */
 public final class ConnectionSecurity {
     private static final long LOOK_SECONDS = 3;
     private static final String[] PROTOCOLS = {"TLSv1.3", "TLSv1.2"};
-    /** Clients of gRPC offer HTTP/2 alone; who offers both wants a probe, and those are served over HTTP/1.1 only. */
+    /**
+     * The ALPN protocols, in order of preference. gRPC clients offer only h2. A client that offers both wants a probe,
+     * and probes are served only over HTTP/1.1.
+     */
     private static final String[] APPLICATION_PROTOCOLS = {"http/1.1", "h2"};
 
     private final TlsIdentity identity;
@@ -45,15 +48,18 @@ public final class ConnectionSecurity {
         return new SslHandler(engine);
     }
 
-    /** To be called when the handshake is over; whether the connection may go on. Closes it where not, now or later. */
+    /**
+     * Checks the client after the TLS handshake, and returns whether the connection is admitted. Closes the connection
+     * if its certificate is rejected now or at a later check.
+     */
     boolean admit(ChannelHandlerContext ctx, SslHandler tls, SslHandshakeCompletionEvent handshake) {
         Channel channel = ctx.channel();
         if (!handshake.isSuccess()) {
-            // a client may go away by itself, as API servers do when they start
+            // Do not log clients that just disconnect, as API servers do at startup.
             if (!(handshake.cause() instanceof ClosedChannelException)) {
                 tell(channel, handshake.cause().getMessage());
             }
-            return false; // its handler closes it
+            return false; // the TLS handler closes the channel
         }
         if (refused(channel, tls)) {
             return false;
@@ -74,7 +80,7 @@ public final class ConnectionSecurity {
         return true;
     }
 
-    /** Below gRPC, which would let calls under way go on, and a watch is under way for ever. */
+    /** Closes the connection below the gRPC handler, whose graceful close would wait forever for open watches. */
     private static void cut(Channel channel, SslHandler tls) {
         ChannelHandlerContext below = channel.pipeline().context(tls);
         var unused = below == null ? channel.close() : below.close();

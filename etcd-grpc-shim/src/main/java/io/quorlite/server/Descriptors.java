@@ -6,16 +6,19 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 
 /**
- * How many files and sockets this process may have open, and has.
+ * The file descriptor limit and usage of this process.
  *
- * @param max {@link Long#MAX_VALUE} where it is not limited, or the system does not say
+ * @param max the limit, or {@link Long#MAX_VALUE} if it is unlimited or unknown
  */
 record Descriptors(long max, long open) {
     private static final Path LIMITS = Path.of("/proc/self/limits");
     private static final Path OPEN = Path.of("/proc/self/fd");
     private static final String LINE = "Max open files";
 
-    /** As Linux tells it, without the JDK's management classes, which would take a tenth of a start's time. */
+    /**
+     * Reads the values from Linux's {@code /proc}. Avoids the JDK's management classes, which would account for a tenth
+     * of the startup time.
+     */
     static Descriptors ofThisProcess() {
         try (Stream<String> lines = Files.lines(LIMITS);
                 Stream<Path> open = Files.list(OPEN)) {
@@ -29,7 +32,7 @@ record Descriptors(long max, long open) {
         }
     }
 
-    /** The first number behind the name; the hard limit follows. */
+    /** Parses the soft limit, the first value in a line of {@code /proc/self/limits}. */
     static long softLimit(String line) {
         String soft = line.substring(LINE.length()).trim().split("\\s+")[0];
         return soft.equals("unlimited") ? Long.MAX_VALUE : Long.parseLong(soft);

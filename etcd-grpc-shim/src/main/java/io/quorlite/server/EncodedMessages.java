@@ -5,11 +5,11 @@ import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import java.io.InputStream;
 
-/** Services that are given requests, and give answers, as they are encoded. */
+/** Adapts gRPC services so that interceptors see requests and responses as encoded bytes. */
 public final class EncodedMessages {
     /**
-     * Hands the bytes of requests and answers through as they come. gRPC's own such marshaller copies them all; it need
-     * not be, as a request is read within {@code onMessage}, while its stream is open.
+     * A marshaller that passes encoded messages through without copying. gRPC's own version copies them, which is
+     * unnecessary here because a request is read within {@code onMessage}, while its stream is still open.
      */
     public static final MethodDescriptor.Marshaller<InputStream> AS_THEY_COME = new MethodDescriptor.Marshaller<>() {
         @Override
@@ -25,7 +25,7 @@ public final class EncodedMessages {
 
     private EncodedMessages() {}
 
-    /** {@code service} with messages as they come, whatever it makes of them. */
+    /** Returns {@code service} adapted to exchange encoded messages, or unchanged if it already does. */
     public static ServerServiceDefinition of(ServerServiceDefinition service) {
         boolean already = service.getMethods().stream()
                 .allMatch(method -> method.getMethodDescriptor().getRequestMarshaller() == AS_THEY_COME);

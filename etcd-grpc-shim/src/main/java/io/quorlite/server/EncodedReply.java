@@ -4,8 +4,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An encoded message: its head, then parts, whose bytes other messages may share. Immutable as long as nobody writes to
- * its arrays, which nobody may; but a message whose parts are lent is there to be written once.
+ * An encoded message that consists of a head followed by parts, which other messages may share. Its arrays must not be
+ * modified. A message whose parts are borrowed from a {@link Lender} can be written only once.
  */
 public final class EncodedReply {
     private final byte[] head;
@@ -15,14 +15,16 @@ public final class EncodedReply {
     private @Nullable Lender lender;
     private boolean written;
 
-    /** Whose the parts are; hears once that the message needs them no more. */
+    /** The owner of a message's parts. It is notified once, when the message no longer needs them. */
     public interface Lender {
         void giveBack(List<byte[]> parts);
     }
 
     /**
-     * @param lastLength how much of the last part belongs to the message
-     * @param lender gets large parts back as soon as the message is written; null if they are the message's own
+     * Creates a message.
+     *
+     * @param lastLength the number of bytes of the last part that belong to the message
+     * @param lender receives the parts after the message is written; null if the message owns them
      */
     public EncodedReply(byte[] head, List<byte[]> parts, int lastLength, @Nullable Lender lender) {
         this.head = head;
@@ -40,7 +42,10 @@ public final class EncodedReply {
         return new EncodedReply(head, parts, parts.isEmpty() ? 0 : parts.get(parts.size() - 1).length, null);
     }
 
-    /** Sets who hears when the message is written; before anybody else has it. */
+    /**
+     * Sets the lender to notify after the message is written. Must be called before the message is shared with another
+     * thread.
+     */
     public void lentBy(Lender owner) {
         lender = owner;
     }
@@ -56,7 +61,10 @@ public final class EncodedReply {
         return parts;
     }
 
-    /** Whoever wrote the message, or will not, says so, and reads it no more. */
+    /**
+     * Releases the borrowed parts after the message has been written or dropped. The message must not be read
+     * afterwards.
+     */
     public void written() {
         if (lender != null && !written) {
             written = true;
@@ -64,17 +72,20 @@ public final class EncodedReply {
         }
     }
 
-    /** How many bytes of part {@code number} belong to the message: all, but for the last. */
+    /**
+     * Returns the number of bytes of part {@code number} that belong to the message. Only the last part may be partly
+     * used.
+     */
     public int length(int number) {
         return number == parts.size() - 1 ? lastLength : parts.get(number).length;
     }
 
     /**
-     * The size of all of it.
+     * Returns the total size in bytes.
      *
-     * @throws ArithmeticException if that is more than a message can have, 2 GiB
+     * @throws ArithmeticException if it exceeds the message limit of 2 GiB
      */
     public int sizeBytes() {
-        return Math.toIntExact(sizeBytes); // not when it is made: that would look like a failure of the read
+        return Math.toIntExact(sizeBytes); // not in the constructor, where it would look like a read failure
     }
 }

@@ -14,13 +14,16 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Puts a {@link EncodedReply} on the wire as it is, without encoding it again. */
+/** A marshaller that writes an {@link EncodedReply} without encoding it again. */
 public final class EncodedReplyMarshaller implements MethodDescriptor.Marshaller<EncodedReply> {
     public static final EncodedReplyMarshaller INSTANCE = new EncodedReplyMarshaller();
 
     private EncodedReplyMarshaller() {}
 
-    /** The service of {@code generated}, some of whose methods answer with what is encoded already. */
+    /**
+     * Builds a service with the name and schema of {@code generated} from {@code methods}, some of which send
+     * pre-encoded responses.
+     */
     public static ServerServiceDefinition service(
             ServiceDescriptor generated, List<ServerMethodDefinition<?, ?>> methods) {
         ServiceDescriptor.Builder descriptor =
@@ -46,7 +49,8 @@ public final class EncodedReplyMarshaller implements MethodDescriptor.Marshaller
     }
 
     /**
-     * The frame's parts one after the other. gRPC drains it; reading byte by byte is for transports within a process.
+     * A stream over a message's head and parts. gRPC's network transport uses {@code drainTo}; only in-process
+     * transports use {@code read}.
      */
     private static final class FrameStream extends InputStream implements Drainable, KnownLength {
         private final EncodedReply frame;
@@ -70,7 +74,7 @@ public final class EncodedReplyMarshaller implements MethodDescriptor.Marshaller
             }
             remaining = 0;
             part = frame.parts().size() + 1;
-            frame.written(); // what was drained is the target's own
+            frame.written(); // the target has copied the bytes
             return frame.sizeBytes();
         }
 

@@ -14,9 +14,12 @@ import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.util.concurrent.TimeUnit;
 
-/** The threads and the kind of channels a server runs on: native epoll where the machine has it, else the JDK's. */
+/** A server's event loop groups and channel type: native epoll if available, otherwise NIO. */
 record EventLoops(boolean epoll, EventLoopGroup acceptor, EventLoopGroup workers) implements AutoCloseable {
-    /** For threads of the store that have just answered and are about to hand over the rest. */
+    /**
+     * The quiet period at shutdown, in which store threads that have just responded can still submit their remaining
+     * work.
+     */
     private static final long QUIET_MILLIS = 100;
 
     private static final long CLOSE_MILLIS = 1_000;
@@ -30,15 +33,15 @@ record EventLoops(boolean epoll, EventLoopGroup acceptor, EventLoopGroup workers
         return new EventLoops(epoll, group(epoll, 1, "client-accept"), group(epoll, workers, "client-io"));
     }
 
-    @SuppressWarnings("deprecation") // the successors of these classes changed twice across Netty's 4.x line
+    @SuppressWarnings("deprecation") // the replacements for these classes changed twice in Netty 4.x
     private static EventLoopGroup group(boolean epoll, int threads, String name) {
         DefaultThreadFactory factory = new DefaultThreadFactory(name, true);
         return epoll ? new EpollEventLoopGroup(threads, factory) : new NioEventLoopGroup(threads, factory);
     }
 
     /**
-     * A channel to listen on {@code address}, of the kind that {@link #bindable} returned, which accepts as
-     * {@code accepted} lets it.
+     * Creates a server channel for {@code address}, which must come from {@link #bindable}. {@code accepted} limits its
+     * connections.
      */
     ServerChannel listening(SocketAddress address, AcceptLimit accepted) {
         ServerChannel channel;
@@ -51,7 +54,7 @@ record EventLoops(boolean epoll, EventLoopGroup acceptor, EventLoopGroup workers
         return channel;
     }
 
-    /** {@code address} in the form the channels take. */
+    /** Converts {@code address} to the type that Netty's channels require. */
     SocketAddress bindable(SocketAddress address) {
         if (!(address instanceof UnixDomainSocketAddress unix)) {
             return address;

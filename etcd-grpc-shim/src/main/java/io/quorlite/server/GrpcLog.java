@@ -10,13 +10,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * gRPC tells what clients did wrong through the JDK's logging, with a stack trace each time. Here it becomes a line in
- * the log that all else is in. What else gRPC has to tell stays as it is. Thread-safe.
+ * A {@code java.util.logging} filter that replaces gRPC's stack traces for clients' HTTP/2 protocol errors with one
+ * line in the regular log. Other records pass unchanged. Thread-safe.
  */
 final class GrpcLog implements Filter {
     private static final String PACKAGE = "io.grpc.netty.shaded.io.grpc.netty.";
 
-    /** Held here, as the JDK forgets what was set on loggers that nobody holds. */
+    /** Strong references to the loggers. The JDK discards unreferenced loggers together with their filters. */
     private static final List<Logger> LOGGERS = Stream.of("NettyServerHandler", "NettyServerTransport.connections")
             .map(name -> Logger.getLogger(PACKAGE + name))
             .toList();
@@ -29,7 +29,7 @@ final class GrpcLog implements Filter {
         this.before = before;
     }
 
-    /** From now on; once more changes nothing. */
+    /** Installs the filter. Idempotent. */
     static synchronized void shorten() {
         for (Logger logger : LOGGERS) {
             if (!(logger.getFilter() instanceof GrpcLog)) {

@@ -18,11 +18,14 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Serves families of gRPC services and their HTTP probes on the same addresses, within limits for all clients together.
- * Thread-safe.
+ * A server for families of gRPC services and their HTTP probes. They share the same addresses and the same client
+ * limits. Thread-safe.
  */
 public final class GrpcServer {
-    /** etcd's: a client may ping every 5 s, and only while it has a call. A Kubernetes API server pings every 30 s. */
+    /**
+     * The shortest permitted interval between client pings, as in etcd. Pings are permitted only during a call. A
+     * Kubernetes API server pings every 30 s.
+     */
     private static final long PERMIT_KEEP_ALIVE_SECONDS = 5;
 
     private static final long SERVER_PING_HOURS = 2;
@@ -30,7 +33,7 @@ public final class GrpcServer {
     private static final int FLOW_CONTROL_WINDOW_BYTES = 4 << 20;
     private static final long STOP_GRACE_SECONDS = 2;
 
-    /** How often clients that take nothing are looked for. */
+    /** The interval of the check for stalled clients. */
     private static final long LOOK_MILLIS = 1_000;
 
     private final PortConfig config;
@@ -70,11 +73,12 @@ public final class GrpcServer {
                 calls,
                 config.messageBytesMax());
         List<List<SocketAddress>> kinds = byKind(config.listen());
-        // Each kind has its part: this host's own tools find a way in when the network's clients have used up theirs.
+        // TCP and Unix sockets have separate quotas, so that local tools can connect when remote clients have exhausted
+        // theirs.
         int connectionsMax = Math.max(1, config.clients().connectionsMax() / kinds.size());
         this.connections = new AcceptLimit("clients", connectionsMax);
         for (List<SocketAddress> addresses : kinds) {
-            // As many as the network's: an API server on this host opens one for each kind of object.
+            // Unix sockets get as many as TCP: a local Kubernetes API server opens one connection per resource type.
             boolean tcp = isTcp(addresses);
             servers.add(server(addresses, tcp ? connections : new AcceptLimit("local clients", connectionsMax)));
         }
@@ -84,10 +88,11 @@ public final class GrpcServer {
     }
 
     /**
-     * Listens on the configured addresses; fails with the address that cannot be had, and leaves nothing behind.
+     * Starts a server on the configured addresses. If startup fails, all resources are released.
      *
-     * @param answers what the clients leave unread, which the families count with
-     * @param calls is told of all calls from now on
+     * @param answers the response memory limiter, shared with the service families
+     * @param calls receives the metrics of all calls
+     * @throws IOException if an address cannot be bound; the message names the address
      */
     public static GrpcServer start(
             PortConfig config,
@@ -116,12 +121,12 @@ public final class GrpcServer {
         return server;
     }
 
-    /** Connections of TCP that are being served. */
+    /** Returns the number of TCP connections that are being served. */
     public int connections() {
         return connections.open();
     }
 
-    /** The addresses listened on. */
+    /** Returns the addresses that the server listens on. */
     public List<SocketAddress> addresses() {
         List<SocketAddress> addresses = new ArrayList<>();
         for (Server server : servers) {
@@ -130,14 +135,13 @@ public final class GrpcServer {
         return addresses;
     }
 
-    /** Answers a probe as over HTTP; {@code uri} is a path, perhaps with a query. */
+    /** Runs an HTTP probe in process. {@code uri} is a path with an optional query. */
     public CompletableFuture<HttpReply> probe(String method, String uri) {
         return http.probes().answer(method, uri);
     }
 
     /**
-     * Stops: no new calls, streams are told, calls under way have two seconds. Blocks that long at most; stopping again
-     * does nothing.
+     * Stops the server: rejects new calls, closes streams, and waits up to two seconds for calls in flight. Idempotent.
      */
     public void stop() {
         timers.forEach(timer -> timer.cancel(false));
@@ -164,7 +168,9 @@ public final class GrpcServer {
         return loops.workers().scheduleAtFixedRate(task, millis, millis, TimeUnit.MILLISECONDS);
     }
 
-    /** TCP and Unix sockets need servers of their own, as their channels differ. */
+    /**
+     * Groups the addresses into TCP and Unix sockets, which need separate servers because their channel types differ.
+     */
     private static List<List<SocketAddress>> byKind(List<SocketAddress> listen) {
         List<SocketAddress> tcp = listen.stream()
                 .filter(address -> !(address instanceof UnixDomainSocketAddress))
@@ -185,7 +191,7 @@ public final class GrpcServer {
         for (SocketAddress address : addresses.subList(1, addresses.size())) {
             builder.addListenAddress(loops.bindable(address));
         }
-        // A Unix socket is guarded by its permissions.
+        // Unix sockets use no TLS; file permissions control access.
         ConnectionSecurity security = isTcp(addresses) ? config.security() : null;
         builder.protocolNegotiator(new PrefaceNegotiator(http, security))
                 .channelFactory(() -> loops.listening(first, accepted))
@@ -205,13 +211,14 @@ public final class GrpcServer {
         if (isTcp(addresses)) {
             builder.withChildOption(ChannelOption.TCP_NODELAY, true);
         } else {
-            // gRPC sets it on every connection; a Unix socket does not have it, and would say so each time
+            // gRPC sets SO_KEEPALIVE on every connection. Unix sockets lack the option and would log a warning each
+            // time.
             builder.withChildOption(ChannelOption.SO_KEEPALIVE, null);
         }
         return builder.addServices(services).build();
     }
 
-    /** Guards and counts the family's services, for whatever way calls come. */
+    /** Wraps the family's services with the interceptors and metrics that apply to both gRPC and HTTP/1.1 calls. */
     private void add(ServiceFamily family) {
         Refusals refusals = new Refusals(family::status);
         ServerInterceptor metered = meter.refusingIn(refusals, family::waits);

@@ -24,12 +24,12 @@ import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.Set;
 
-/** The answer to one request, on its way to the client: whole, or part by part. For the connection's event loop. */
+/** Writes the HTTP response to one request, either at once or in parts. Confined to the connection's event loop. */
 final class HttpAnswer {
     private final ChannelHandlerContext ctx;
     private final HttpHeaders asked;
     private final WebPages pages;
-    /** Older clients know an answer's end by the connection's. */
+    /** Whether the client supports chunked encoding. For HTTP/1.0 clients, closing the connection ends the response. */
     private final boolean inChunks;
 
     private boolean keepAlive;
@@ -42,7 +42,7 @@ final class HttpAnswer {
         this.keepAlive = HttpUtil.isKeepAlive(request);
     }
 
-    /** Whether the connection serves further requests when this is answered. */
+    /** Returns whether the connection stays open for further requests after this response. */
     boolean keepsAlive() {
         return keepAlive;
     }
@@ -62,14 +62,14 @@ final class HttpAnswer {
         return ctx.writeAndFlush(response);
     }
 
-    /** The answer to a request that was not read to its end, so that the connection serves no other. */
+    /** Sends a response with {@code Connection: close}, for a request that was not read completely. */
     static ChannelFuture last(ChannelHandlerContext ctx, HttpReply reply) {
         HttpRequest unread = new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, "/");
         HttpUtil.setKeepAlive(unread, false);
         return new HttpAnswer(ctx, unread, new WebPages(Set.of())).send(reply);
     }
 
-    /** Begins an answer that follows in parts, {@code length} bytes in all. */
+    /** Writes the headers of a response whose body of {@code length} bytes follows in parts. */
     void begin(String contentType, long length) {
         HttpResponse response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
         response.headers().set(HttpHeaderNames.CONTENT_LENGTH, length);
@@ -77,7 +77,7 @@ final class HttpAnswer {
         var unused = ctx.write(response);
     }
 
-    /** Begins an answer of which nobody knows the end. */
+    /** Writes the headers of a streamed response of unknown length. */
     void begin(String contentType) {
         HttpResponse response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
         keepAlive &= inChunks;

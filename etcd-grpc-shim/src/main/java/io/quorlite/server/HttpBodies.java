@@ -13,21 +13,21 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts requests together. Their bodies take memory from the bound that answers have, while they arrive and until {@link
- * HttpHandler} has read them.
+ * Aggregates HTTP request bodies. A body is charged to the response memory limit from its arrival until
+ * {@link HttpHandler} has read it.
  */
 final class HttpBodies extends HttpObjectAggregator {
-    /** As much is always taken, so that small requests are served whatever others do. */
+    /** The body size that is accepted even if memory is exhausted, so that small requests are always served. */
     private static final int SMALL_BYTES = 16 << 10;
 
-    /** A client that has not sent its request by then loses its connection. */
+    /** The time that a client has to send its complete request before it is disconnected. */
     static final long REQUEST_SECONDS_MAX = 60;
 
     private final UnreadAnswers memory;
     private int taken;
     private boolean begun;
-    private boolean heard; // since the connection was last read to the end: more than a part of a head
-    private @Nullable Future<?> patience; // with a request that did not come at once
+    private boolean heard; // whether this read produced more than a partial header
+    private @Nullable Future<?> patience; // the timeout of a request that arrives in several reads
 
     HttpBodies(UnreadAnswers memory, int bytesMax) {
         super(bytesMax);
@@ -75,7 +75,7 @@ final class HttpBodies extends HttpObjectAggregator {
         try {
             memory.reserve(bytes);
         } catch (DatastoreException full) {
-            memory.count(bytes); // the request has them until its connection ends, which gives back all that it has
+            memory.count(bytes); // still held; released when the connection closes
             throw full;
         }
     }
@@ -84,7 +84,7 @@ final class HttpBodies extends HttpObjectAggregator {
     protected void finishAggregation(FullHttpMessage request) throws Exception {
         super.finishAggregation(request);
         hasCome();
-        taken = 0; // its reader gives it back
+        taken = 0; // HttpHandler releases the memory
     }
 
     @Override

@@ -22,14 +22,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A gRPC call that came over HTTP/1.1. It is to the services what one over HTTP/2 is: their answers are written in the
- * client's form, and they hear when it takes them and when it goes. The service may use it from any thread, the rest is
- * for the connection's event loop.
+ * Adapts an HTTP/1.1 request to a gRPC {@code ServerCall}, so that services treat it like a call over HTTP/2, including
+ * flow control and cancellation. Responses are written in the client's encoding. The {@code ServerCall} methods may be
+ * called from any thread; all others are confined to the connection's event loop.
  */
 final class HttpCall extends ServerCall<InputStream, InputStream> {
     private static final Logger LOG = LoggerFactory.getLogger(HttpCall.class);
 
-    /** With more than that on its way the client is not ready for further answers; gRPC's own bound. */
+    /** The unsent bytes at which {@link #isReady} becomes false. gRPC uses the same threshold. */
     private static final int UNSENT_BYTES_MAX = 32 << 10;
 
     private final MethodDescriptor<InputStream, InputStream> method;
@@ -48,18 +48,25 @@ final class HttpCall extends ServerCall<InputStream, InputStream> {
     private int requested;
     private boolean halfClosed;
     private boolean delivering;
-    /** The service has closed the call, or the client is gone. */
+    /** Whether the service has closed the call or the client has disconnected. */
     private boolean closed;
 
     private boolean ended;
     private boolean begun;
     private int sent;
-    /** What answers on their way are longer in the client's form than in gRPC's, which {@link AnswerMeter} counts. */
+    /**
+     * The bytes by which pending responses in the client's encoding exceed their protobuf size. {@link AnswerMeter}
+     * counts only the protobuf size.
+     */
     private long uncounted;
 
-    private @Nullable BodyParts only; // the answer of a method that has one
+    private @Nullable BodyParts only; // the response of a unary method
 
-    /** @param attributes of the connection, which {@code connection} is among */
+    /**
+     * Creates the call.
+     *
+     * @param attributes the connection's attributes, which include {@code connection}
+     */
     HttpCall(
             MethodDescriptor<InputStream, InputStream> method,
             HttpForm form,
@@ -79,7 +86,10 @@ final class HttpCall extends ServerCall<InputStream, InputStream> {
         this.tracer = tracer;
     }
 
-    /** Sets who hears when the answer has left, or never will; before the start. */
+    /**
+     * Sets the callback that runs after the response has been sent or the call was aborted. Must be called before
+     * {@link #start}.
+     */
     void onEnd(Runnable onEnd) {
         this.onEnd = onEnd;
     }
@@ -95,7 +105,7 @@ final class HttpCall extends ServerCall<InputStream, InputStream> {
         deliver();
     }
 
-    /** The client has gone. */
+    /** Cancels the call because the client has disconnected. */
     void cancel() {
         closed = true;
         cancelled = true;
@@ -106,7 +116,7 @@ final class HttpCall extends ServerCall<InputStream, InputStream> {
         abandon(Status.DEADLINE_EXCEEDED.withDescription("context deadline exceeded"));
     }
 
-    /** Refuses the call in place of its service, which hears that the client does not wait any more. */
+    /** Sends an error to the client on the service's behalf. The service sees the call as cancelled. */
     private void abandon(Status status) {
         if (!closed) {
             closed = true;
@@ -115,7 +125,7 @@ final class HttpCall extends ServerCall<InputStream, InputStream> {
         }
     }
 
-    // the service's side
+    // ServerCall methods, called by the service
 
     @Override
     public void request(int count) {
@@ -125,7 +135,7 @@ final class HttpCall extends ServerCall<InputStream, InputStream> {
         });
     }
 
-    /** The answer's head follows with its first message, as its status is not known before. */
+    /** Does nothing. The HTTP headers are sent with the first message, because the status is unknown until then. */
     @Override
     public void sendHeaders(Metadata headers) {}
 
@@ -139,7 +149,7 @@ final class HttpCall extends ServerCall<InputStream, InputStream> {
             longer = Math.max(0, parts.bytes() - size);
             tracer.outboundMessage(sent++);
             tracer.outboundUncompressedSize(size);
-        } catch (Throwable failure) { // an error where Netty has no memory left
+        } catch (Throwable failure) { // Netty throws an Error if it is out of memory
             parts.release();
             LOG.warn("an answer of {} could not be written", method.getFullMethodName(), failure);
             channel.eventLoop().execute(() -> abandon(unwritten(failure)));
@@ -184,12 +194,12 @@ final class HttpCall extends ServerCall<InputStream, InputStream> {
         return method;
     }
 
-    // on the event loop
+    // Methods that run on the event loop
 
     private void deliver() {
         ServerCall.Listener<InputStream> service = listener;
         if (service == null || delivering) {
-            return; // whoever delivers, or starts the call, sees what was asked for
+            return; // the running delivery or start() sees the new demand
         }
         delivering = true;
         while (!closed && requested > 0 && !requests.isEmpty()) {

@@ -8,23 +8,27 @@ import java.io.OutputStream;
 import java.util.List;
 import java.util.function.LongConsumer;
 
-/** How the messages of one gRPC method are written by clients that come over HTTP/1.1. Thread-safe. */
+/** The HTTP/1.1 encoding of one gRPC method's messages, such as JSON. Thread-safe. */
 public interface HttpForm {
     /**
-     * The messages that a request's body has, as gRPC encodes them, in their order.
+     * Parses a request body into protobuf-encoded messages, in order.
      *
-     * @param body may be marked, and read again
-     * @param memory is told how many bytes it takes to read them, before they are taken, and throws where there are none
-     * @throws StatusRuntimeException where it has none that the method takes
+     * @param body the body, which supports mark and reset
+     * @param memory is called with the bytes that parsing needs before they are allocated, and throws if they are not
+     *     available
+     * @throws StatusRuntimeException if the body is not a valid request for the method
      */
     List<byte[]> requests(InputStream body, LongConsumer memory);
 
-    /** Of answers and refusals. */
+    /** Returns the content type of responses and errors. */
     String contentType();
 
-    /** Writes an answer, encoded as gRPC has it; where there may be several, with what divides them. */
+    /**
+     * Converts one protobuf-encoded response and writes it to {@code body}, with a delimiter if the method streams
+     * responses.
+     */
     void answer(InputStream message, OutputStream body) throws IOException;
 
-    /** What is said in place of an answer, or behind the last one. */
+    /** Returns the error that is sent instead of a response, or after the last response of a stream. */
     HttpReply refusal(Status status);
 }

@@ -30,25 +30,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers the requests of one HTTP/1.1 connection, one after the other: probes, and calls of methods. While one is
- * answered the connection is read on, to hear of its end, but not further than to the next request.
+ * Serves the probes and method calls of one HTTP/1.1 connection sequentially. While a request is being served, reading
+ * continues in order to detect a disconnect, but pauses once the next request has arrived.
  */
 final class HttpHandler extends ChannelDuplexHandler {
     private static final Logger LOG = LoggerFactory.getLogger(HttpHandler.class);
 
-    /** A client that has not taken a probe's answer by then loses its connection. */
+    /** The time that a client has to read a probe's response before it is disconnected. */
     private static final long UNREAD_SECONDS_MAX = 30;
 
-    /** So long a client may go on to send what is refused already. */
+    /** How long the rest of a rejected request is read and discarded before the connection is closed. */
     private static final long REST_SECONDS_MAX = 5;
 
-    /** A probe's answer, which is always given, and what it takes to read a small request. */
+    /** The size up to which a probe response or request parsing gets memory even above the limit. */
     private static final int SMALL_BYTES = 16 << 10;
 
     private final HttpSide side;
     private final Queue<FullHttpRequest> waiting = new ArrayDeque<>(1);
     private boolean answering;
-    /** The server goes, and with it the connection, once the request under way is answered. */
+    /** Whether the server is stopping, so that the connection closes after the current request. */
     private boolean leaving;
 
     private @Nullable HttpCall call;
@@ -154,7 +154,10 @@ final class HttpHandler extends ChannelDuplexHandler {
         }
     }
 
-    /** The next request waits for the loop, as many small ones may have come together. */
+    /**
+     * Closes the connection or schedules the next request. Scheduling avoids deep recursion and yields the event loop
+     * if many requests are pipelined.
+     */
     private void answered(ChannelHandlerContext ctx, HttpAnswer answer) {
         if (answer.keepsAlive() && !leaving) {
             ctx.executor().execute(() -> answerNext(ctx));
@@ -207,7 +210,9 @@ final class HttpHandler extends ChannelDuplexHandler {
         begun.start(definition.getServerCallHandler(), headers);
     }
 
-    /** Nobody has asked yet who calls, so that reading must not take more memory than there is. */
+    /**
+     * Parses the request body within the memory limit. The limit matters because the caller is not authenticated yet.
+     */
     private List<byte[]> messages(HttpForm form, FullHttpRequest request) {
         AtomicLong taken = new AtomicLong();
         try {
@@ -249,9 +254,12 @@ final class HttpHandler extends ChannelDuplexHandler {
         return attributes.build();
     }
 
-    // the connection's end
+    // closing the connection
 
-    /** Called by gRPC when the server stops, which closes what is left after two seconds. */
+    /**
+     * Closes the connection after the current request. gRPC calls this at shutdown, and forces the close after two
+     * seconds.
+     */
     @Override
     public void close(ChannelHandlerContext ctx, ChannelPromise promise) {
         if (!answering) {
@@ -282,15 +290,15 @@ final class HttpHandler extends ChannelDuplexHandler {
             var unused = ctx.close();
             return;
         }
-        // what is left of the request would be taken for the next one
+        // Stop serving: the rest of this request would be parsed as the next request.
         answering = true;
         ctx.channel().config().setAutoRead(false);
         var unused = HttpAnswer.last(ctx, reply).addListener(sent -> closeBehindRest(ctx));
     }
 
     /**
-     * Takes what its client still sends, and closes the connection when that ends: closed at once, it would be reset, and the answer
-     * lost on its way.
+     * Discards further input until the client closes the connection or a timeout expires. Closing immediately would
+     * send a TCP reset, and the client could lose the response.
      */
     private static void closeBehindRest(ChannelHandlerContext ctx) {
         ctx.pipeline().addFirst(new ChannelInboundHandlerAdapter() {

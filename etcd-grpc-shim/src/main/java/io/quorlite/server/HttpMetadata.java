@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** What a request's headers mean to gRPC: as its gateways for HTTP have it, and trace contexts. */
+/** Converts HTTP request headers to gRPC metadata as grpc-gateway does, and also passes on {@code traceparent}. */
 final class HttpMetadata {
     private static final String PREFIX = "grpc-metadata-";
     private static final String TIMEOUT = "Grpc-Timeout";
@@ -38,11 +38,11 @@ final class HttpMetadata {
                 metadata.put(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER), value);
             }
         } catch (IllegalArgumentException none) {
-            return; // no client of gRPC could send it either
+            return; // skip it: a gRPC client could not send it either
         }
     }
 
-    /** How long the client waits, in nanoseconds; null where it does not say. */
+    /** Returns the {@code Grpc-Timeout} header in nanoseconds, or null if it is missing or malformed. */
     static @Nullable Long timeoutNanos(HttpHeaders headers) {
         String text = headers.get(TIMEOUT);
         if (text == null || !text.matches("\\d{1,8}[HMSmun]")) {

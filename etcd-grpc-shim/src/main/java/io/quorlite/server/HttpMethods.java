@@ -9,18 +9,29 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The methods that are called over HTTP/1.1, by path. They are those that gRPC's clients call, with all that guards and
- * counts them. Thread-safe.
+ * The gRPC methods that can be called over HTTP/1.1, by path. They use the same handlers, interceptors and metrics as
+ * gRPC calls. Thread-safe.
  */
 final class HttpMethods {
     private final Map<String, Served> byPath = new HashMap<>();
-    /** What clients speak below a path's first part: those who miss the rest of it are told so in their form. */
+    /**
+     * The encoding for each first path segment, so that an unknown path below it gets an error in the client's
+     * encoding.
+     */
     private final Map<String, HttpForm> forms = new HashMap<>();
 
-    /** @param definition takes and gives messages as they are encoded */
+    /**
+     * A method and its HTTP encoding.
+     *
+     * @param definition the method, with messages as encoded bytes
+     */
     record Served(ServerMethodDefinition<InputStream, InputStream> definition, HttpForm form) {}
 
-    /** @param services with requests and answers as streams of bytes */
+    /**
+     * Builds the table of paths.
+     *
+     * @param services the services, with messages as encoded bytes
+     */
     HttpMethods(List<ServiceFamily> families, List<ServerServiceDefinition> services) {
         Map<String, ServerMethodDefinition<InputStream, InputStream>> byName = new HashMap<>();
         for (ServerServiceDefinition service : services) {
@@ -42,7 +53,8 @@ final class HttpMethods {
         if (byPath.put(path, new Served(served, method.form())) != null) {
             throw new IllegalArgumentException("two families answer " + path);
         }
-        // Most methods have one answer, and whoever misses them all expects one.
+        // Prefer a unary method's encoding: most methods are unary, so a client with a wrong path expects a unary
+        // error.
         if (served.getMethodDescriptor().getType().serverSendsOneMessage()) {
             forms.put(firstPart(path), method.form());
         } else {
@@ -50,7 +62,7 @@ final class HttpMethods {
         }
     }
 
-    @SuppressWarnings("unchecked") // MalformedRequests has it so
+    @SuppressWarnings("unchecked") // MalformedRequests makes every method use InputStream
     private static ServerMethodDefinition<InputStream, InputStream> asItComes(ServerMethodDefinition<?, ?> method) {
         return (ServerMethodDefinition<InputStream, InputStream>) method;
     }
@@ -59,7 +71,9 @@ final class HttpMethods {
         return byPath.get(path);
     }
 
-    /** The form of whoever asks for {@code path}, where no method has it; null where none has one like it. */
+    /**
+     * Returns the encoding for an unknown path, chosen by its first segment, or null if no method shares that segment.
+     */
     @Nullable HttpForm formNear(String path) {
         return forms.get(firstPart(path));
     }

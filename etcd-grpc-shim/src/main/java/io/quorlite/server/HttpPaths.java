@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** What is served over HTTP: the probes of all families, to GET alone. Thread-safe. */
+/** The HTTP probes of all service families, by path. They accept only GET. Thread-safe. */
 record HttpPaths(Map<String, ServiceFamily.Probe> probes) {
     static HttpPaths of(List<ServiceFamily> families) {
         Map<String, ServiceFamily.Probe> all = new HashMap<>();
@@ -20,7 +20,11 @@ record HttpPaths(Map<String, ServiceFamily.Probe> probes) {
         return new HttpPaths(Map.copyOf(all));
     }
 
-    /** @param uri a path, perhaps with a query */
+    /**
+     * Runs the probe for a request, or returns 404 or 405.
+     *
+     * @param uri a path with an optional query
+     */
     CompletableFuture<HttpReply> answer(String method, String uri) {
         QueryStringDecoder decoded = new QueryStringDecoder(uri);
         ServiceFamily.Probe probe = probes.get(decoded.path());

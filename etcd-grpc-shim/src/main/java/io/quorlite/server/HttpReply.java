@@ -1,10 +1,10 @@
 package io.quorlite.server;
 
 /**
- * An answer to an HTTP request.
+ * An HTTP response.
  *
- * @param allow the methods allowed, for a request with another one; empty otherwise
- * @param noSniff whether browsers are told to take the content type as it is
+ * @param allow the value of the Allow header if the request's method is not allowed, otherwise empty
+ * @param noSniff whether to send {@code X-Content-Type-Options: nosniff}
  */
 public record HttpReply(int status, String contentType, String body, boolean noSniff, String allow) {
     private static final String TEXT = "text/plain; charset=utf-8";
@@ -13,7 +13,7 @@ public record HttpReply(int status, String contentType, String body, boolean noS
         return new HttpReply(200, TEXT, body, true, "");
     }
 
-    /** One that leaves the type to be guessed. */
+    /** Returns a 200 text response without the {@code nosniff} header. */
     public static HttpReply plain(String body) {
         return new HttpReply(200, TEXT, body, false, "");
     }
@@ -30,7 +30,7 @@ public record HttpReply(int status, String contentType, String body, boolean noS
         return error(404, "404 page not found");
     }
 
-    /** To a request that is no GET. */
+    /** Returns the 405 response for a method other than GET. */
     static HttpReply notAllowed() {
         return new HttpReply(405, TEXT, "Method Not Allowed\n", true, "GET");
     }

@@ -4,10 +4,10 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpServerCodec;
 
 /**
- * What connections of HTTP/1.1 on a port have in common.
+ * The state that all HTTP/1.1 connections of a server share.
  *
- * @param answers the memory that requests and answers come out of
- * @param messageBytesMax the largest message that is passed on to a service
+ * @param answers the memory limiter for request bodies and responses
+ * @param messageBytesMax the size limit of a decoded request message
  */
 record HttpSide(
         HttpPaths probes,
@@ -16,10 +16,10 @@ record HttpSide(
         UnreadAnswers answers,
         CallCounts counts,
         int messageBytesMax) {
-    /** A message in base64 is a third longer, and may have blanks between its fields. */
+    /** The ratio of the body limit to the message limit. Base64 adds a third, and JSON may contain whitespace. */
     private static final int BODY_FACTOR = 2;
 
-    /** Has the connection's further bytes served from here. */
+    /** Adds the HTTP/1.1 handlers to the pipeline after {@code ctx}. */
     void addAfter(ChannelHandlerContext ctx) {
         ctx.pipeline()
                 .addAfter(ctx.name(), null, new HttpHandler(this))

@@ -13,14 +13,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 
 /**
- * Keeps calls that ask for a leader (metadata {@code hasleader: true}) away from a member that has none: once there was
- * no leader for three election timeouts, streams are ended and new calls refused.
+ * Rejects calls that require a leader (metadata {@code hasleader: true}) after this member has had no leader for three
+ * election timeouts. Open streams with that metadata are closed as well.
  *
- * <p>Not sooner, for clients take that answer as final: an API server whose watch is refused while another leader is
- * elected drops its cache and lists everything again. An election is over by then, and what is served meanwhile is no
- * older than what any follower may serve.
+ * <p>The delay matters because clients treat the error as final: a Kubernetes API server whose watch is rejected during
+ * an election drops its cache and relists everything. An election normally ends within the delay, and data served
+ * meanwhile is no staler than on any follower.
  *
- * <p>Thread-safe; {@link #electionTimeoutPassed} is called by one thread.
+ * <p>Thread-safe, but only one thread may call {@link #electionTimeoutPassed}.
  */
 final class LeaderGate {
     private static final Metadata.Key<String> HAS_LEADER =
@@ -28,8 +28,8 @@ final class LeaderGate {
     private static final int TIMEOUTS_MAX = 3;
 
     /**
-     * etcd's election timeout, where the store's is shorter: an election does not become shorter with it on a busy
-     * machine.
+     * The shortest check interval, which is etcd's election timeout. On a busy machine, a shorter timeout in the store
+     * does not make elections faster.
      */
     private static final long INTERVAL_MILLIS_MIN = 1_000;
 
@@ -41,12 +41,12 @@ final class LeaderGate {
         this.hasLeader = hasLeader;
     }
 
-    /** How often {@link #electionTimeoutPassed} is to be called. */
+    /** Returns the interval at which {@link #electionTimeoutPassed} must be called. */
     static long intervalMillis(Duration electionTimeout) {
         return Math.max(INTERVAL_MILLIS_MIN, electionTimeout.toMillis());
     }
 
-    /** Guards calls whose clients know {@code noLeader} as the answer. */
+    /** Returns an interceptor that rejects calls with the status {@code noLeader}. */
     ServerInterceptor refusingWith(Status noLeader) {
         return new ServerInterceptor() {
             @Override
@@ -92,16 +92,16 @@ final class LeaderGate {
         };
     }
 
-    /** Another election timeout has passed. */
+    /** Counts one more election timeout, and closes the guarded streams if there has been no leader for too long. */
     void electionTimeoutPassed() {
         timeoutsWithoutLeader = hasLeader.getAsBoolean() ? 0 : timeoutsWithoutLeader + 1;
         if (timeoutsWithoutLeader >= TIMEOUTS_MAX) {
-            // each leaves the set when its listener hears of the end
+            // Each stream is removed from the set when its listener is notified of the close.
             streams.forEach(GuardedCall::loseLeader);
         }
     }
 
-    /** A call that may be closed by another thread than the one that serves it; what comes after that is dropped. */
+    /** A call that another thread may close safely. Anything sent after the close is dropped. */
     private static final class GuardedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         private final Status noLeader;
         private boolean closed;

@@ -8,12 +8,12 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2CodecUtil;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2FrameTypes;
 
 /**
- * Tells a connection which answers leave it, frame by frame: HTTP/2 lets a frame go when its client has taken others.
- * So a client that takes long for a large answer is told from one that does not read it. Stands right behind HTTP/2,
- * which writes a frame's header by itself.
+ * Reports each outgoing HTTP/2 DATA frame to its {@link ClientConnection}. Flow control releases a frame only after the
+ * client has read earlier ones, so this distinguishes a slow reader of a large response from a stalled one. The handler
+ * sits directly below the HTTP/2 codec, which writes each frame header as a separate buffer.
  */
 final class LeavingAnswers extends ChannelOutboundHandlerAdapter {
-    // a frame's header: 3 bytes of length, 1 of type, 1 of flags, 4 of the stream's number
+    // HTTP/2 frame header: length (3 bytes), type (1), flags (1), stream ID (4).
     private static final int TYPE_AT = 3;
     private static final int STREAM_AT = 5;
 

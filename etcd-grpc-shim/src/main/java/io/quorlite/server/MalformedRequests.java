@@ -14,15 +14,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Answers bytes that are no message with INTERNAL, as gRPC for Go does. Left alone, gRPC for Java takes them for a
- * failure of the server: it answers UNKNOWN and logs a stack trace. Stateless.
+ * Rejects unparsable requests with INTERNAL, as grpc-go does. By default, grpc-java treats them as a server failure: it
+ * responds with UNKNOWN and logs a stack trace. Stateless.
  */
 final class MalformedRequests implements ServerInterceptor {
     private MalformedRequests() {}
 
     /**
-     * {@code service} with its requests read inside this interceptor's reach, and that of {@code others}, instead of
-     * outside of it.
+     * Wraps {@code service} so that requests are parsed inside this interceptor and {@code others}, which therefore see
+     * encoded bytes and parse failures.
      */
     static ServerServiceDefinition answeredBy(BindableService service, ServerInterceptor... others) {
         List<ServerInterceptor> interceptors = new ArrayList<>(List.of(others));

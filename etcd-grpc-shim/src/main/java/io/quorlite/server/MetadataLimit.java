@@ -9,18 +9,25 @@ import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import org.slf4j.LoggerFactory;
 
-/** Refuses requests with too much metadata in words: gRPC's own refusal has none. Thread-safe. */
+/**
+ * Rejects requests whose metadata is too large with a descriptive error. gRPC's own rejection has no message.
+ * Thread-safe.
+ */
 final class MetadataLimit implements ServerInterceptor {
     /**
-     * Far above what an API server passes on of a request's trace. etcd takes 16 MiB; Netty copies all that came before
-     * with each 16 KiB more, so that one such request would keep its event loop, and all others there, busy for seconds.
+     * The metadata size limit, far above the trace context that a Kubernetes API server forwards. etcd allows 16 MiB,
+     * but Netty recopies the whole header block for every further 16 KiB, so such a request would block its event loop
+     * for seconds.
      */
     static final int BYTES_MAX = 1 << 20;
 
-    /** What is read at all, so that most of what is too large gets this answer. Clients are told, and send no more. */
+    /**
+     * The limit that HTTP/2 enforces and advertises to clients. It is higher, so that most oversized requests get this
+     * class's error.
+     */
     static final int READ_BYTES_MAX = 2 * BYTES_MAX;
 
-    /** What HTTP/2 counts for a field beside its name and value. */
+    /** The overhead that HTTP/2 adds to the size of each header field. */
     private static final int FIELD_BYTES = 32;
 
     private final RefusalLog log = new RefusalLog(LoggerFactory.getLogger(MetadataLimit.class));
@@ -41,7 +48,7 @@ final class MetadataLimit implements ServerInterceptor {
     private static long size(Metadata headers) {
         long size = 0;
         for (byte[] part : InternalMetadata.serialize(headers)) {
-            size += part.length + FIELD_BYTES / 2; // a name or a value
+            size += part.length + FIELD_BYTES / 2; // each part is half a field: a name or a value
         }
         return size;
     }

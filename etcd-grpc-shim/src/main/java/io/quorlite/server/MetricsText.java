@@ -5,9 +5,10 @@ import java.math.BigDecimal;
 import java.util.List;
 
 /**
- * Puts metrics together in Prometheus's text format. A metric without a sample leaves nothing. Not thread-safe.
+ * A builder of the Prometheus text exposition format. A metric without samples is omitted. Not thread-safe.
  *
- * <p>Labels are given as names and values in turn. Values are to come from few: each makes a series that lasts.
+ * <p>Labels are passed as alternating names and values. Label values must have low cardinality, because each creates a
+ * permanent time series.
  */
 public final class MetricsText {
     public static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
@@ -16,17 +17,17 @@ public final class MetricsText {
 
     private final StringBuilder text = new StringBuilder();
 
-    /** Begins a metric that only grows while the process lives. */
+    /** Starts a counter. */
     public Metric counter(String name, String help) {
         return new Metric(name, "counter", help);
     }
 
-    /** Begins a metric that goes up and down. */
+    /** Starts a gauge. */
     public Metric gauge(String name, String help) {
         return new Metric(name, "gauge", help);
     }
 
-    /** Begins a metric of durations. */
+    /** Starts a histogram of durations. */
     public Metric histogram(String name, String help) {
         return new Metric(name, "histogram", help);
     }
@@ -36,7 +37,7 @@ public final class MetricsText {
         return text.toString();
     }
 
-    /** One metric, to be given all its samples before the next begins. */
+    /** One metric. All its samples must be added before the next metric is started. */
     public final class Metric {
         private final String name;
         private final String type;
@@ -57,16 +58,16 @@ public final class MetricsText {
             return add(value ? 1 : 0, labels);
         }
 
-        /** Adds a time or a duration, which Prometheus has in seconds. */
+        /** Adds a time or duration, converted to seconds. */
         public Metric addSeconds(long nanos, String... labels) {
             return add(seconds(nanos), labels);
         }
 
-        /** Adds a histogram. */
+        /** Adds the buckets, sum and count of a histogram. */
         public Metric add(Durations durations, String... labels) {
             begin();
             List<Long> bounds = durations.boundsNanos();
-            long count = 0; // summed up here: what is added meanwhile must not make the last bucket disagree with it
+            long count = 0; // summed here, so that _count equals the +Inf bucket despite concurrent updates
             for (int bucket = 0; bucket <= bounds.size(); bucket++) {
                 count += durations.count(bucket);
                 String bound = bucket < bounds.size() ? seconds(bounds.get(bucket)) : "+Inf";

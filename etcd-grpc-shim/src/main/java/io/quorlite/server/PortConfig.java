@@ -10,12 +10,12 @@ import org.jspecify.annotations.Nullable;
  * The settings of a {@link GrpcServer}.
  *
  * @param listen TCP addresses, and Unix sockets as {@link java.net.UnixDomainSocketAddress}
- * @param security mutual TLS on the TCP addresses; null for plain text
- * @param electionTimeout the store's; see {@link LeaderGate}
- * @param messageBytesMax the largest message of a client that is read at all
- * @param concurrentStreamsMax streams a connection may have open at once
- * @param pageOrigins whose web pages may call methods from their readers' browsers, such as {@code
- *     https://ui.example.org}; {@code *} for all
+ * @param security the mutual TLS settings for the TCP addresses, or null for plaintext
+ * @param electionTimeout the store's election timeout; see {@link LeaderGate}
+ * @param messageBytesMax the size limit of an inbound message
+ * @param concurrentStreamsMax the limit of open streams per connection
+ * @param pageOrigins the CORS origins that may call methods over HTTP, such as {@code https://ui.example.org}, or
+ *     {@code *} for all
  */
 public record PortConfig(
         List<SocketAddress> listen,

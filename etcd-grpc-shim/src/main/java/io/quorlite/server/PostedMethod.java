@@ -1,8 +1,8 @@
 package io.quorlite.server;
 
 /**
- * A gRPC method that is called by a POST over HTTP/1.1 as well.
+ * A gRPC method that can also be called with an HTTP/1.1 POST.
  *
- * @param name with its package and service, such as {@code etcdserverpb.KV/Put}
+ * @param name the full method name, such as {@code etcdserverpb.KV/Put}
  */
 public record PostedMethod(String name, HttpForm form) {}

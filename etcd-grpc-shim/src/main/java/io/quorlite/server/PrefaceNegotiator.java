@@ -20,9 +20,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves gRPC and HTTP/1.1 on one port, as etcd does: a connection that begins with HTTP/2's preface goes to gRPC, any
- * other is answered over HTTP. It stands where gRPC negotiates a connection's protocol, and leaves when it has decided.
- * Thread-safe.
+ * Serves gRPC and HTTP/1.1 on one port, as etcd does. A connection that starts with the HTTP/2 preface goes to gRPC,
+ * and any other to the HTTP/1.1 handlers. It acts as gRPC's protocol negotiator, and its handler removes itself once
+ * the protocol is known. Thread-safe.
  */
 final class PrefaceNegotiator implements InternalProtocolNegotiator.ProtocolNegotiator {
     private static final byte[] PREFACE = "PRI * HTTP/2.0".getBytes(StandardCharsets.US_ASCII);
@@ -31,7 +31,11 @@ final class PrefaceNegotiator implements InternalProtocolNegotiator.ProtocolNego
     private final HttpSide http;
     private final @Nullable ConnectionSecurity security;
 
-    /** @param security null for plain text */
+    /**
+     * Creates the negotiator.
+     *
+     * @param security the TLS settings, or null for plaintext
+     */
     PrefaceNegotiator(HttpSide http, @Nullable ConnectionSecurity security) {
         this.http = http;
         this.security = security;
@@ -53,8 +57,8 @@ final class PrefaceNegotiator implements InternalProtocolNegotiator.ProtocolNego
     }
 
     /**
-     * Holds a connection's first bytes until they tell the protocol; with TLS, the first of what was encrypted. One that
-     * says nothing is closed, as one that does not send its request.
+     * Buffers a connection's first bytes, after TLS decryption, until they identify the protocol. A silent connection
+     * is closed after the request timeout.
      */
     private final class Sniffer extends ChannelInboundHandlerAdapter {
         private final GrpcHttp2ConnectionHandler grpcHandler;
@@ -81,10 +85,10 @@ final class PrefaceNegotiator implements InternalProtocolNegotiator.ProtocolNego
         public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
             if (security != null && tls != null && event instanceof SslHandshakeCompletionEvent done) {
                 refused = !security.admit(ctx, tls, done);
-                return; // nobody after this one needs to know
+                return; // later handlers do not need the event
             }
             if (event instanceof ProtocolNegotiationEvent started) {
-                negotiation = started; // gRPC's own negotiation begins when this connection turns out to be its
+                negotiation = started; // deferred until the connection is known to be gRPC
             } else {
                 ctx.fireUserEventTriggered(event);
             }

@@ -8,14 +8,14 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** What the system knows of this process, under the names that Prometheus has for it in any language. */
+/** The standard Prometheus process metrics: CPU time, start time, memory and file descriptors. */
 public final class ProcessFigures {
     private static final Path STATUS = Path.of("/proc/self/status");
     private static final long KIB = 1 << 10;
 
     private ProcessFigures() {}
 
-    /** Adds what is known; where the system does not say, nothing. */
+    /** Adds the process metrics that the operating system provides, and omits the others. */
     public static void add(MetricsText text) {
         ProcessHandle.Info process = ProcessHandle.current().info();
         Optional<Duration> cpu = process.totalCpuDuration();

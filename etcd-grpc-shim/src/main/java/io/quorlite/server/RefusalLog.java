@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Tells of what clients are refused for, in a line every few seconds: who is refused comes again and again.
- * Thread-safe.
+ * A rate-limited log of rejected requests, because rejected clients tend to retry. At most one line every three seconds
+ * is logged at INFO, the rest at DEBUG. Thread-safe.
  */
 public final class RefusalLog {
     private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -19,7 +19,11 @@ public final class RefusalLog {
         this.log = log;
     }
 
-    /** @param line with a place for each of {@code values} */
+    /**
+     * Logs a rejection.
+     *
+     * @param line an SLF4J format with a placeholder for each of {@code values}
+     */
     public void tell(String line, @Nullable Object... values) {
         long now = System.nanoTime();
         long next = nextNanos.get();

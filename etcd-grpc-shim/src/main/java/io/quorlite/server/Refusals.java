@@ -5,16 +5,16 @@ import io.quorlite.datastore.DatastoreException;
 import java.util.function.Function;
 
 /**
- * What clients of one kind are told that a failure is.
+ * Creates the server's own errors in the format of one service family.
  *
- * @param words the family's own; see {@link ServiceFamily#status}
+ * @param words the family's error mapping; see {@link ServiceFamily#status}
  */
 record Refusals(Function<Throwable, Status> words) {
     Status noLeader() {
         return words.apply(new DatastoreException(DatastoreException.Kind.NO_LEADER, "no leader"));
     }
 
-    /** The family's word for any overload, and behind it {@code reason}, as the client can do something about that. */
+    /** Returns the family's overload status with {@code reason} appended, so that the client can act on it. */
     Status overloaded(String reason) {
         Status status = words.apply(new DatastoreException(DatastoreException.Kind.OVERLOADED, reason));
         return status.withDescription(status.getDescription() + ": " + reason);

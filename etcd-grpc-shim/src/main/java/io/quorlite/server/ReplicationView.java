@@ -4,18 +4,19 @@ import io.quorlite.replication.ReplicationStatus;
 import java.util.function.Supplier;
 
 /**
- * The member's place in its group as last looked at, which every response header and every stream that wants a leader
- * asks for: looking takes the Raft engine's lock, which neither an event loop nor the thread that applies may wait for.
- * The member looks from time to time anyway; only before it is said that there is no leader, it does once more.
- * Thread-safe.
+ * A cached view of the member's Raft status (role, term, leader), for response headers and the leader check. Reading
+ * the live status takes the Raft library's lock, on which event loops and the apply thread must not wait. The live
+ * status is read only if the cached one shows no leader. Thread-safe.
  */
 public final class ReplicationView {
     private final Supplier<ReplicationStatus> recent;
     private final Supplier<ReplicationStatus> now;
 
     /**
-     * @param recent as of a moment ago; does not block
-     * @param now looks again
+     * Creates the view.
+     *
+     * @param recent supplies the cached status without blocking
+     * @param now supplies the live status
      */
     public ReplicationView(Supplier<ReplicationStatus> recent, Supplier<ReplicationStatus> now) {
         this.recent = recent;

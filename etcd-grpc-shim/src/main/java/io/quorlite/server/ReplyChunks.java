@@ -5,14 +5,14 @@ import java.util.ArrayDeque;
 import java.util.List;
 
 /**
- * Large arrays for the parts of long replies, which are filled again and again: a reply of 10 MB need not have the JVM
- * clear 10 MB, nor the collector copy them. Bounded, and softly held, so that memory that nobody lists with goes back.
- * What is in use counts as {@link UnreadAnswers}. Thread-safe.
+ * A pool of large arrays for the chunks of long responses, which saves the JVM from zeroing and the collector from
+ * copying them for each response. The pool is bounded and uses soft references, so unused memory can be reclaimed.
+ * Chunks in use are charged to {@link UnreadAnswers}. Thread-safe.
  */
 public final class ReplyChunks implements EncodedReply.Lender {
     public static final int CHUNK_BYTES = 256 << 10;
 
-    /** As many as one long list takes. Whoever finds none gets a new one. */
+    /** The pool's capacity: enough for one large range response. If the pool is empty, a chunk is allocated. */
     private static final int KEPT_MAX = (16 << 20) / CHUNK_BYTES;
 
     private final UnreadAnswers answers;
@@ -23,9 +23,9 @@ public final class ReplyChunks implements EncodedReply.Lender {
     }
 
     /**
-     * An array of {@link #CHUNK_BYTES} with anything in it.
+     * Returns an array of {@link #CHUNK_BYTES} with undefined contents.
      *
-     * @throws io.quorlite.datastore.DatastoreException where clients leave so much unread that there is none
+     * @throws io.quorlite.datastore.DatastoreException if the response memory is exhausted
      */
     public byte[] take() {
         answers.reserve(CHUNK_BYTES);
@@ -41,7 +41,7 @@ public final class ReplyChunks implements EncodedReply.Lender {
         return new byte[CHUNK_BYTES];
     }
 
-    /** Takes back those of {@code parts} that came from here; the caller reads and writes them no more. */
+    /** Releases those {@code parts} that came from this pool. The caller must not use them afterwards. */
     @Override
     public void giveBack(List<byte[]> parts) {
         for (byte[] part : parts) {

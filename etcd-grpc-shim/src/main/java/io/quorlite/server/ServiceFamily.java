@@ -6,42 +6,52 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** Services that belong together, as clients of one kind know them: what a {@link GrpcServer} serves. Thread-safe. */
+/**
+ * A group of related gRPC services for one kind of client, such as etcd's, which a {@link GrpcServer} serves.
+ * Thread-safe.
+ */
 public interface ServiceFamily {
     List<BindableService> services();
 
-    /** What is answered to a GET over HTTP/1.1, by path; no two families of a server have the same. */
+    /** Returns the HTTP GET handlers by path. Paths must be unique among a server's families. */
     Map<String, Probe> probes();
 
-    /** Methods that are called by a POST over HTTP/1.1 as well, by path; no two families of a server have the same. */
+    /**
+     * Returns the methods that can also be called with an HTTP POST, by path. Paths must be unique among a server's
+     * families.
+     */
     default Map<String, PostedMethod> posts() {
         return Map.of();
     }
 
     /**
-     * Whether an answer of {@code method}, by its full name, may take as long as its client likes to wait: then its calls
-     * count among the streams that clients hold open.
+     * Returns whether calls of {@code method}, a full method name, may wait indefinitely. Such calls count towards the
+     * limit of open streams.
      */
     default boolean waits(String method) {
         return false;
     }
 
-    /** What this family's clients are told that {@code failure} is. It may be the server's own refusal of a call. */
+    /**
+     * Maps a failure to the status that this family's clients expect. The failure may be the server's own rejection of
+     * a call.
+     */
     Status status(Throwable failure);
 
-    /**
-     * Lets clients go that take nothing, where memory that the family counts for all of them is short. Called once a
-     * second.
-     */
+    /** Disconnects stalled clients if memory that the family manages is low. Called once a second. */
     void look();
 
-    /** Ends streams that would never end by themselves: the server goes. */
+    /** Closes long-lived streams because the server is stopping. */
     void stop();
 
-    /** An answer over HTTP. */
+    /** The handler of an HTTP GET path. */
     @FunctionalInterface
     interface Probe {
-        /** @param query all values of each parameter */
+        /**
+         * Handles a request.
+         *
+         * @param query all values of each query parameter
+         */
         CompletableFuture<HttpReply> answer(Map<String, List<String>> query);
     }
 }

@@ -17,28 +17,33 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers unary calls with the outcomes of futures, on the connection's event loop: what a batch of writes has to tell
- * its clients is put together there and leaves with one write for each connection. On the thread that completes the
- * future each answer would wake the loop, which would send it alone. What was read is answered on the thread that read
- * it all the same: most reads are answered on the loop already, the others by threads that have little else to do.
- * Thread-safe.
+ * Sends the results of futures as unary responses. Responses are handed to the connection's event loop, so that those
+ * of one batch of writes share one socket write per connection. If they were sent from the completing thread, each
+ * would wake the loop and be flushed alone.
+ *
+ * <p>Pre-encoded read responses are sent directly from the completing thread: most reads complete on the loop anyway,
+ * and the reader threads have little else to do. Thread-safe.
  */
 public final class UnaryReplies {
     private static final Logger LOG = LoggerFactory.getLogger(UnaryReplies.class);
 
     private final Refusals refusals;
 
-    /** @param words what clients are told that a failure is */
+    /**
+     * Creates the responder.
+     *
+     * @param words maps a failure to the status that clients receive
+     */
     public UnaryReplies(Function<Throwable, Status> words) {
         this.refusals = new Refusals(words);
     }
 
     /**
-     * Makes {@code call}, and answers {@code client} with what {@code reply} makes of its result, or with its failure.
-     * To be called where the request came in.
+     * Invokes {@code call}, then sends {@code client} the result converted by {@code reply}, or the failure. Must be
+     * called on the thread that received the request.
      */
     public <T, R> void send(StreamObserver<R> client, Supplier<CompletableFuture<T>> call, Function<T, R> reply) {
-        // with a handler set, an answer to a call that was cancelled meanwhile is dropped instead of thrown back
+        // With a cancel handler set, responding to a cancelled call is a no-op instead of throwing.
         ((ServerCallStreamObserver<R>) client).setOnCancelHandler(() -> {});
         CompletableFuture<T> result;
         try {
@@ -61,7 +66,7 @@ public final class UnaryReplies {
         });
     }
 
-    /** Ends a call that has more answers than one, in the same words. */
+    /** Fails a streaming call, using the same error mapping as unary calls. */
     public void refuse(StreamObserver<?> client, Throwable failure) {
         client.onError(logged(failure).asRuntimeException());
     }
@@ -86,13 +91,13 @@ public final class UnaryReplies {
             client.onNext(message);
         } finally {
             if (message instanceof EncodedReply encoded) {
-                encoded.written(); // also where the call was cancelled, and it went nowhere
+                encoded.written(); // also if the call was cancelled and nothing was sent
             }
         }
         client.onCompleted();
     }
 
-    /** The event loop that the call in hand is served on; where it came another way, nothing but the calling thread. */
+    /** Returns the event loop of the current thread, or a direct executor if the thread is not an event loop. */
     public static Executor loop() {
         Executor loop = ThreadExecutorMap.currentExecutor();
         return loop == null ? Runnable::run : loop;
@@ -106,7 +111,7 @@ public final class UnaryReplies {
         return status;
     }
 
-    /** Whether it was decided what this means, also where clients know it by its words alone. */
+    /** Returns whether the failure is an expected error, which is not logged even if its code is UNKNOWN. */
     private static boolean isForeseen(Throwable failure) {
         Throwable cause = failure.getCause();
         return failure instanceof DatastoreException

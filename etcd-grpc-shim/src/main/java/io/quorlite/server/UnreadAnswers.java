@@ -8,27 +8,27 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * The memory of answers that clients have yet to take, and of lists that are being put together, all clients together.
- * Beyond its bound new lists are refused, and the clients that leave the most unread lose their connections: what is
- * left of the memory is the store's and its peers'. Other answers are counted but never refused, since what they tell
- * has happened. Thread-safe.
+ * Limits the memory of unread responses and of range responses under construction, over all clients. Above the limit,
+ * new ranges are rejected, and the stalled clients with the most unread data are disconnected. This protects the memory
+ * of the store and its peer connections. Other responses are counted but never rejected, because they report operations
+ * that have already happened. Thread-safe.
  */
 public final class UnreadAnswers {
-    /** What a list is refused with. Nothing was done, so the client may ask again. */
+    /** The error message for a rejected range. The request had no effect and may be retried. */
     static final String REFUSAL = "the memory for answers is used up, by this one or by others that clients"
             + " have yet to read; ask for less at a time, with a limit, or later";
 
-    /** What a client is told that loses its connection. */
+    /** The message for a client that is disconnected. */
     static final String FAREWELL =
             "the server needs the memory of its answers, which this client leaves unread; connect again and read them";
 
-    /** Once clients are let go, it is until so much of the bound is free again. */
+    /** The fraction of the limit (one quarter) that disconnecting clients aims to free. */
     private static final int FREED_DIVISOR = 4;
 
     private final long bytesMax;
     private final LongAdder bytes = new LongAdder();
     private final Set<ClientConnection> connections = ConcurrentHashMap.newKeySet();
-    /** A list was refused, and there is not much more room since. */
+    /** Whether a request was rejected and less than a quarter of the limit has been free since. */
     private volatile boolean refused;
 
     public UnreadAnswers(long bytesMax) {
@@ -43,15 +43,15 @@ public final class UnreadAnswers {
         connections.remove(connection);
     }
 
-    /** Counts {@code more} bytes, or fewer where negative. */
+    /** Adds {@code more} bytes to the usage without checking the limit. A negative value releases memory. */
     void count(long more) {
         bytes.add(more);
     }
 
     /**
-     * Takes memory for a part of a list, or of a request, to be given back by {@link #count}.
+     * Reserves memory for part of a range response or of a request. Release it with {@link #count}.
      *
-     * @throws DatastoreException where there is none
+     * @throws DatastoreException if the limit would be exceeded
      */
     void reserve(long more) {
         if (bytes.sum() + more > bytesMax) {
@@ -62,10 +62,10 @@ public final class UnreadAnswers {
     }
 
     /**
-     * Refuses an answer of {@code size} bytes for which there is no room; for those alone that tell of nothing that
-     * happened. Small ones are answered always, as small lists are.
+     * Checks that a response of {@code size} bytes fits within the limit. Use it only for responses to reads. Small
+     * responses always pass, as small ranges do.
      *
-     * @throws DatastoreException where there is none
+     * @throws DatastoreException if the limit would be exceeded
      */
     public void requireRoom(long size) {
         if (size >= ReplyChunks.CHUNK_BYTES && bytes.sum() + size > bytesMax) {
@@ -78,7 +78,7 @@ public final class UnreadAnswers {
         return new DatastoreException(DatastoreException.Kind.OVERLOADED, REFUSAL);
     }
 
-    /** Whether a call failed for want of this memory. */
+    /** Returns whether a failure was caused by this memory limit. */
     static boolean isRefusal(Throwable failure) {
         return REFUSAL.equals(failure.getMessage()) || (failure.getCause() != null && isRefusal(failure.getCause()));
     }
@@ -88,8 +88,8 @@ public final class UnreadAnswers {
     }
 
     /**
-     * Looks who takes nothing, and where memory is short lets clients go that have not taken anything for {@link
-     * ClientConnection#STALLED_LOOKS} looks, those with the most unread first. To be called once a second.
+     * Checks for stalled clients; must be called once a second. If memory is low, disconnects the clients that have
+     * read nothing for {@link ClientConnection#STALLED_LOOKS} checks, largest unread size first.
      */
     void look() {
         List<Stalled> stalled = connections.stream()
@@ -113,6 +113,10 @@ public final class UnreadAnswers {
         }
     }
 
-    /** @param bytes what it leaves unread, as it was when it was looked at */
+    /**
+     * A stalled connection.
+     *
+     * @param bytes its unread bytes at the time of the check
+     */
     private record Stalled(ClientConnection connection, long bytes) {}
 }

@@ -8,10 +8,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which web pages may call methods from their readers' browsers. A browser reaches what its user reaches, a store on
- * loopback or one that asks for the user's certificate, and sends it whatever a page of any site wants. It says whose
- * page that is, which no other program does; so nothing else is needed, neither of a request's host nor of its content
- * type. No page is served on this port: one that claims to come from it has a name that was made to mean this host.
+ * The CORS policy: which origins may call methods from a browser. Any web page can make a browser send requests to a
+ * store on loopback, or with the user's client certificate. Browsers identify the page's origin in headers that other
+ * clients do not send, so checking these headers suffices; Host and Content-Type need no check. This port serves no
+ * pages, so a request that claims to be same-origin indicates DNS rebinding and gets no exemption.
  *
  * @param allowed origins such as {@code https://ui.example.org}, or {@code *} for all
  */
@@ -25,7 +25,10 @@ record WebPages(Set<String> allowed) {
                 allowed.stream().map(origin -> origin.toLowerCase(Locale.ROOT)).collect(Collectors.toSet());
     }
 
-    /** Whose page asks that may not; null where there is none. */
+    /**
+     * Returns the origin, or else the {@code Sec-Fetch-Site} value, of a browser request that is not allowed. Returns
+     * null if the request is allowed.
+     */
     @Nullable String refused(HttpHeaders request) {
         String origin = request.get(HttpHeaderNames.ORIGIN);
         if (origin != null) {
@@ -35,7 +38,7 @@ record WebPages(Set<String> allowed) {
         return site == null || site.equals(TYPED) || allowed.contains(ALL) ? null : site;
     }
 
-    /** Has the browser let a page see {@code reply}, if it may. */
+    /** Adds the CORS headers to {@code reply} if the request's origin is allowed. */
     void permit(HttpHeaders request, HttpHeaders reply) {
         String origin = request.get(HttpHeaderNames.ORIGIN);
         if (origin == null || !isAllowed(origin)) {

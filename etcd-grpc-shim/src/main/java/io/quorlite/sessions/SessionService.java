@@ -16,9 +16,9 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Serves SQL sessions, a stream each. Thread-safe. */
+/** The gRPC service for remote SQL sessions, with one stream per session. Thread-safe. */
 public final class SessionService implements BindableService {
-    /** Messages of a client that are worked on at once: a call, and what overtakes it. */
+    /** The limit of a client's messages in flight: one call, plus out-of-band messages that overtake it. */
     private static final int WAITING_MAX = 8;
 
     private static final Status TOO_LONG =
@@ -32,8 +32,11 @@ public final class SessionService implements BindableService {
     private final Set<Stream> streams = ConcurrentHashMap.newKeySet();
 
     /**
-     * @param access is asked where a stream begins, and gives what throws as soon as its client may not go on
-     * @param words what clients are told that a failure is
+     * Creates the service.
+     *
+     * @param access called when a stream opens; returns a check that throws once the stream's client is no longer
+     *     authorized
+     * @param words maps a failure to the status that clients receive
      */
     public SessionService(SessionHost host, Supplier<Runnable> access, Function<Throwable, Status> words) {
         this.host = host;
@@ -51,23 +54,23 @@ public final class SessionService implements BindableService {
     private Stream begin(ServerCall<Frame, Frame> call) {
         Stream stream = new Stream(call, access.get());
         streams.add(stream);
-        call.sendHeaders(new Metadata()); // the client waits for them: somebody is there, and lets it in
+        call.sendHeaders(new Metadata()); // the client waits for the headers to know that it was admitted
         call.request(1);
         return stream;
     }
 
-    /** To be called every now and then. */
+    /** Runs the session host's housekeeping. Must be called periodically. */
     public void look() {
         host.look();
     }
 
-    /** Ends all streams, and what is open on them. Blocks for a second at most. */
+    /** Closes all streams and their sessions. Blocks for at most one second. */
     public void stop() {
         streams.forEach(stream -> stream.close(Status.UNAVAILABLE.withDescription("this member is stopping")));
         host.close();
     }
 
-    /** One client's, all of it on its connection's event loop. */
+    /** One client's stream. Confined to its connection's event loop. */
     private final class Stream extends ServerCall.Listener<Frame> {
         private final ServerCall<Frame, Frame> call;
         private final Runnable allowed;
@@ -117,10 +120,10 @@ public final class SessionService implements BindableService {
             if (parts.size() == 0) {
                 return last;
             }
-            client.letGo(parts.size()); // from now on the host counts it
+            client.letGo(parts.size()); // the host accounts for the message from here on
             parts.writeBytes(last);
             byte[] message = parts.toByteArray();
-            parts = new ByteArrayOutputStream(0); // a reset one would keep its megabytes, which nobody counts
+            parts = new ByteArrayOutputStream(0); // reset() would retain a large, unaccounted buffer
             return message;
         }
 

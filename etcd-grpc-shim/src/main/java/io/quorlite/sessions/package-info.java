@@ -1,6 +1,6 @@
 /**
- * SQL sessions of clients elsewhere: {@link io.quorlite.sessions.SessionService} serves them on the port that all clients come to. How they
- * travel, {@link io.quorlite.remote} says, which is the other end.
+ * The server side of remote SQL sessions. {@link io.quorlite.sessions.SessionService} serves them on the client port.
+ * {@link io.quorlite.remote} is the client side and defines the wire protocol.
  */
 @NullMarked
 package io.quorlite.sessions;

@@ -17,27 +17,35 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells whose turn it is in a {@link Line} and what he says, from now on: everyone and everything in order, however short
- * it lasted, as far as the history reaches back. Nothing is kept for who does not ask for it. On one executor, as {@link Turn}.
+ * Observes the holder of a {@link Line} and its value, starting now. Every holder and value is reported in order,
+ * however briefly it lasted, unless the history has been compacted. Changes are fetched on demand, so a slow consumer
+ * causes no buffering. Confined to one serial executor, like {@link Turn}.
  */
 public final class Holders {
     private final StoreClient store;
     private final Line line;
     private final Executor executor;
 
-    /** Changes that were heard and not told; all of the holder, or of those who may become it where there is none. */
+    /**
+     * Events that were received but not yet reported. They concern the holder's key, or all candidates if there is no
+     * holder.
+     */
     private final Queue<KeyEvent> heard = new ArrayDeque<>();
 
-    /** Everything up to this revision was told; 0 for nothing. */
+    /** The revision up to which everything has been reported, or 0 at the start. */
     private long through;
-    /** Whether it is to be looked up who was it at {@link #through}. */
+    /** Whether the holder at {@link #through} still has to be looked up. */
     private boolean isOpen = true;
 
     private @Nullable Bytes holder;
     private @Nullable NextChange awaited;
     private boolean ended;
 
-    /** @param revision at which it was so */
+    /**
+     * A holder's key and value.
+     *
+     * @param revision a revision at which this key held the lock with this value
+     */
     public record Holder(KeyValue kv, long revision) {}
 
     public Holders(StoreClient store, Line line, Executor executor) {
@@ -46,14 +54,14 @@ public final class Holders {
         this.executor = executor;
     }
 
-    /** The next one; to be asked for when the one before has come. */
+    /** Returns the next holder or value. Call it only after the previous future has completed. */
     public CompletableFuture<Holder> next() {
         CompletableFuture<Holder> next = new CompletableFuture<>();
         goOn(next);
         return next;
     }
 
-    /** Nobody asks any more. */
+    /** Stops observing. */
     public void end() {
         ended = true;
         if (awaited != null) {
@@ -87,7 +95,9 @@ public final class Holders {
         }
     }
 
-    /** What was heard was of another, and is heard again if it matters. */
+    /**
+     * Switches to a new holder and drops the buffered events. Those that matter are received again from the next watch.
+     */
     private void follow(@Nullable Bytes newHolder) {
         holder = newHolder;
         heard.clear();
@@ -126,7 +136,7 @@ public final class Holders {
         return cause instanceof DatastoreException refused && refused.kind() == DatastoreException.Kind.COMPACTED;
     }
 
-    /** Of the holder all is of interest; where there is none, who comes. */
+    /** Waits for any change of the holder's key or, if there is no holder, for a put in the queue. */
     private void awaitChange(CompletableFuture<Holder> next) {
         KeyRange keys = holder == null ? line.keys() : KeyRange.single(holder);
         NextChange change = NextChange.of(
@@ -137,7 +147,7 @@ public final class Holders {
                 next.completeExceptionally(failure);
                 return;
             }
-            if (events.isEmpty()) { // compacted: whoever it was meanwhile, it goes on from now
+            if (events.isEmpty()) { // compacted: skip the missed holders and restart from now
                 follow(null);
                 through = 0;
                 isOpen = true;

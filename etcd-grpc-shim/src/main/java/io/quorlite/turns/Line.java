@@ -17,12 +17,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Those who want the same thing: each has a key below its name, called after a lease, and the oldest key's owner has the
- * thing. These are etcd's keys, so whoever follows its recipes over the key-value API stands in the same line.
- * Thread-safe; nothing blocks.
+ * The wait queue of a lock or election. Each participant has a key below the name, derived from its lease ID, and the
+ * oldest key holds the lock. The key layout is etcd's, so clients that implement etcd's recipes on the KV API share the
+ * same queue. Thread-safe and non-blocking.
  */
 public final class Line {
-    /** Of a lease that is granted to who brings none. */
+    /** The TTL of the lease that is granted to a participant without one. */
     private static final long LEASE_SECONDS = 60;
 
     private final StoreClient store;
@@ -34,16 +34,16 @@ public final class Line {
     }
 
     /**
-     * Somebody who came.
+     * The result of joining the queue.
      *
-     * @param revision the store's, when he came
-     * @param isNew whether he had no place yet
-     * @param says the value that his key had before
-     * @param isFirst whether it is his turn at once
+     * @param revision the store's revision at the time of joining
+     * @param isNew whether the participant's key was created by this call
+     * @param says the key's previous value, or empty if the key is new
+     * @param isFirst whether the participant is first in the queue
      */
     record Arrival(Place place, long revision, boolean isNew, Bytes says, boolean isFirst) {}
 
-    /** Takes the last place, or finds the one that the lease has. */
+    /** Appends a key for the lease to the queue, or finds the lease's existing key. */
     CompletableFuture<Arrival> enter(long lease, Bytes value) {
         return leased(lease).thenCompose(known -> {
             Bytes key = prefix.concat(Bytes.utf8(Long.toString(known, 16)));
@@ -76,16 +76,16 @@ public final class Line {
     }
 
     /**
-     * What is so at one revision.
+     * A participant's view of the queue at one revision.
      *
-     * @param before the place right before, whose end is worth another look; empty where there is none
+     * @param before the immediate predecessor, whose deletion requires another check; empty if the participant is first
      */
     record View(long revision, List<KeyValue> before) {}
 
     /**
-     * Looks who is before {@code place}.
+     * Reads the immediate predecessor of {@code place}.
      *
-     * <p>Fails as {@link DatastoreException.Kind#KEY_NOT_FOUND} where it is no more.
+     * <p>Fails with {@link DatastoreException.Kind#KEY_NOT_FOUND} if the key of {@code place} has been deleted.
      */
     CompletableFuture<View> look(Place place) {
         Txn txn = new Txn(
@@ -100,15 +100,18 @@ public final class Line {
         });
     }
 
-    /** The one whose turn it is, with what he says: one row, or none. At {@code revision}, or now where that is 0. */
+    /**
+     * Reads the holder's key and value: one row, or none if the queue is empty. A {@code revision} of 0 means the
+     * current revision.
+     */
     public CompletableFuture<RangeResult> first(long revision) {
         return store.range(byAge(Op.SortOrder.ASCEND, revision, 0), ReadLevel.LINEARIZABLE);
     }
 
     /**
-     * Has {@code place} say something else. Completes with the store's revision.
+     * Sets the value of the key of {@code place}, and completes with the store's revision.
      *
-     * <p>Fails as {@link DatastoreException.Kind#KEY_NOT_FOUND} where it is no more.
+     * <p>Fails with {@link DatastoreException.Kind#KEY_NOT_FOUND} if the key has been deleted.
      */
     public CompletableFuture<Long> say(Place place, Bytes value) {
         return leased(place.lease())
@@ -122,7 +125,7 @@ public final class Line {
                 });
     }
 
-    /** Gives {@code place} up, if it is one still. Completes with the store's revision. */
+    /** Deletes the key of {@code place} if it still exists, and completes with the store's revision. */
     public CompletableFuture<Long> leave(Place place) {
         Op deletion = new Op.DeleteRange(KeyRange.single(place.key()), false);
         return store.txn(whileIn(place, deletion), ReadLevel.LINEARIZABLE).thenApply(TxnResult::revision);
@@ -142,7 +145,10 @@ public final class Line {
         return KeyRange.prefix(prefix);
     }
 
-    /** One row of those that were created up to {@code createdMax}, where that is not 0. */
+    /**
+     * Builds a range for the oldest or newest key of the queue. A nonzero {@code createdMax} is the highest create
+     * revision to consider.
+     */
     private Op.Range byAge(Op.SortOrder order, long revision, long createdMax) {
         return new Op.Range(
                 keys(), revision, 1, Op.SortTarget.CREATE_REVISION, order, false, false, 0, 0, 0, createdMax);

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
-/** Waits for the next change of some keys: watches that end with the first message that has events. Thread-safe. */
+/** A one-shot watch that waits for the next change of some keys. Thread-safe. */
 final class NextChange implements WatchSink {
     private final CompletableFuture<List<KeyEvent>> heard = new CompletableFuture<>();
     private final WatchStream stream;
@@ -28,14 +28,14 @@ final class NextChange implements WatchSink {
     }
 
     /**
-     * Completes on {@code executor}, since a hub's thread must not be kept: with events of whole revisions, in their order,
-     * or with none where the history does not reach back so far.
+     * Returns the events of the next change, as complete revisions in order, or an empty list if the start revision has
+     * been compacted. Completes on {@code executor}, so that the watch hub's thread is not blocked.
      */
     CompletableFuture<List<KeyEvent>> events(Executor executor) {
         return heard.whenCompleteAsync((events, failure) -> stream.close(), executor);
     }
 
-    /** Nobody waits any more. */
+    /** Cancels the watch. */
     void end() {
         stream.close();
     }

@@ -3,9 +3,9 @@ package io.quorlite.turns;
 import io.quorlite.mvcc.Bytes;
 
 /**
- * A place in a {@link Line}.
+ * A participant's entry in a {@link Line}.
  *
- * @param lease it ends with this one
- * @param since the revision at which its key was created; whoever has the lowest has the turn
+ * @param lease the lease that the key is attached to
+ * @param since the key's create revision; the entry with the lowest one is first
  */
 public record Place(Bytes key, long lease, long since) {}

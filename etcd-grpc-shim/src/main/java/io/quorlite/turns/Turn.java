@@ -15,25 +15,25 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Somebody who waits for his turn in a {@link Line}, without a thread: a watch tells when the one right before him goes,
- * or his own place does, and only a look at the line decides. Everything happens on one executor that runs one task at
- * a time, which is where the methods are to be called, too.
+ * One participant's non-blocking wait to become first in a {@link Line}. A watch reports the deletion of the
+ * predecessor's key or of the participant's own key, and a read of the queue then decides. All state is confined to one
+ * serial executor, on which the methods must be called unless they state otherwise.
  */
 public final class Turn {
     private final StoreClient store;
     private final Line line;
     private final Executor executor;
     private final CompletableFuture<Come> come = new CompletableFuture<>();
-    private @Nullable Place toLeave; // unless somebody is told that it is his turn
-    private boolean leaving; // from then on it never is
+    private @Nullable Place toLeave; // deleted on cancel, unless success was already reported
+    private boolean leaving; // once set, the wait can no longer succeed
     private @Nullable NextChange awaited;
     private @Nullable Throwable over;
 
     /**
-     * It is his turn.
+     * The result of becoming first in the queue.
      *
-     * @param arrived the store's revision when he came
-     * @param revision one at which it is his turn
+     * @param arrived the store's revision when the participant joined
+     * @param revision a revision at which the participant is first
      */
     public record Come(Place place, long arrived, long revision) {}
 
@@ -44,10 +44,10 @@ public final class Turn {
     }
 
     /**
-     * Stands in line. Who has a place there by the same lease goes on with that.
+     * Joins the queue and starts waiting. If the lease already has a key in the queue, that key keeps its position.
      *
-     * @param lease on which his place depends; 0 has one granted
-     * @param says what all may read at his place; null for nothing, or what it says already
+     * @param lease the lease to attach the key to, or 0 to grant a new lease
+     * @param says the key's value; null leaves an existing value unchanged and gives a new key an empty value
      */
     public static Turn await(StoreClient store, Line line, long lease, @Nullable Bytes says, Executor executor) {
         Turn turn = new Turn(store, line, executor);
@@ -56,14 +56,17 @@ public final class Turn {
         return turn;
     }
 
-    /** Completes when it is his turn; fails as {@link DatastoreException.Kind#KEY_NOT_FOUND} where his place is gone before. */
+    /**
+     * Returns a future that completes when the participant is first. It fails with
+     * {@link DatastoreException.Kind#KEY_NOT_FOUND} if the participant's key is deleted before then.
+     */
     public CompletableFuture<Come> come() {
         return come;
     }
 
     /**
-     * He is being told that it is his turn, and from now on only he gives it back; false if it is not any more, as
-     * this has ended meanwhile.
+     * Records that success is being reported to the client, after which only the client releases the lock. Returns
+     * false if the wait has been cancelled meanwhile.
      */
     public boolean told() {
         toLeave = null;
@@ -71,8 +74,8 @@ public final class Turn {
     }
 
     /**
-     * Nobody waits any more: leaves the line, unless he was {@link #told}, and then fails with {@code reason}. To be called
-     * by any thread.
+     * Cancels the wait: unless {@link #told} was called, leaves the queue and then fails with {@code reason}. May be
+     * called from any thread.
      */
     public void end(Throwable reason) {
         executor.execute(() -> {
@@ -90,7 +93,7 @@ public final class Turn {
         }
         Place place = arrival.place();
         if (arrival.isNew() || !arrival.isFirst()) {
-            toLeave = place; // else he had his turn before this call, which must not end it
+            toLeave = place; // otherwise it held the lock before this call, and cancelling must not release it
         }
         if (over != null && toLeave == null) {
             come.completeExceptionally(over);
@@ -120,7 +123,10 @@ public final class Turn {
         }
     }
 
-    /** Each of those before him that goes may be the last one; only the line itself tells. */
+    /**
+     * Reads the queue to see whether any predecessor remains. A predecessor's deletion alone does not show that the
+     * participant is first.
+     */
     private void look(Arrival arrival) {
         var unused = line.look(arrival.place())
                 .whenCompleteAsync(
@@ -158,7 +164,7 @@ public final class Turn {
         }
     }
 
-    /** Whoever is told of a failure has left, and may come again at once. */
+    /** Leaves the queue and only then reports the failure, so that the client can rejoin immediately. */
     private void fail(Place place, @Nullable Throwable failure) {
         if (leaving) {
             return;

@@ -1,6 +1,7 @@
 /**
- * Turns at what one at a time may have, given as etcd's recipes give them: {@link io.quorlite.turns.Turn} waits for one,
- * {@link io.quorlite.turns.Holders} tells whose it is. Over the store's face alone, and without a protocol.
+ * Distributed locks and elections that are compatible with etcd's concurrency recipes. {@link io.quorlite.turns.Turn}
+ * waits to acquire one, and {@link io.quorlite.turns.Holders} reports who holds it. The package uses only the store's
+ * public API and is independent of gRPC.
  */
 @NullMarked
 package io.quorlite.turns;

@@ -29,11 +29,11 @@ import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls a node's admin API, one connection for each call. Written on sockets, as the JDK's client knows no Unix sockets
- * and takes long to load. Thread-safe.
+ * A client of a node's admin API that uses one connection per call. It uses plain sockets, because the JDK's HTTP
+ * client does not support Unix sockets and is slow to load. Thread-safe.
  */
 public final class AdminClient {
-    /** The code of a refusal: the request was sent, and the connection ended before an answer. */
+    /** The error code for a request that was sent, but whose connection closed before the response. */
     static final String NO_ANSWER = "NO_ANSWER";
 
     private static final String ADDRESS =
@@ -41,7 +41,7 @@ public final class AdminClient {
 
     private static final int CONNECT_MILLIS = 3_000;
 
-    /** Cuts calls off that take too long: a Unix socket's channel has no timeout of its own. */
+    /** Enforces timeouts by closing the channel, because a Unix socket channel has no timeout of its own. */
     private static final ScheduledExecutorService CUTTER = Executors.newSingleThreadScheduledExecutor(task -> {
         Thread thread = new Thread(task, "admin-call-timeout");
         thread.setDaemon(true);
@@ -51,7 +51,11 @@ public final class AdminClient {
     private final Endpoint endpoint;
     private final @Nullable SSLContext tls;
 
-    /** @param tls for a remote endpoint: who this side is and whom it believes */
+    /**
+     * Creates a client.
+     *
+     * @param tls the client certificate and trusted CAs; needed only for a remote endpoint
+     */
     public AdminClient(Endpoint endpoint, @Nullable SSLContext tls) {
         this.endpoint = endpoint;
         this.tls = tls;
@@ -61,12 +65,20 @@ public final class AdminClient {
         return endpoint;
     }
 
-    /** @throws Refusal what the node answered, or why there is no answer */
+    /**
+     * Sends a GET request and parses the JSON response.
+     *
+     * @throws Refusal if the node returns an error or does not respond
+     */
     public <T> T get(String path, Class<T> type, Duration timeout) {
         return Json.read(call("GET", path, null, timeout), type);
     }
 
-    /** @throws Refusal what the node answered, or why there is no answer */
+    /**
+     * Sends a request with an optional JSON body and returns the response body.
+     *
+     * @throws Refusal if the node returns an error or does not respond
+     */
     public String call(String method, String path, @Nullable Object body, Duration timeout) {
         HttpReply reply = exchange(method, path, body == null ? "" : Json.write(body), "", timeout);
         if (reply.isOk()) {
@@ -76,10 +88,10 @@ public final class AdminClient {
     }
 
     /**
-     * Asks for what is too long for an answer in memory.
+     * Sends a request and streams its large response to {@code receiver}.
      *
-     * @param timeout until all of it is here
-     * @throws Refusal what the node answered, or why there is no whole answer
+     * @param timeout the time limit for the complete response
+     * @throws Refusal if the node returns an error or the response is incomplete
      */
     public void download(String method, String path, HttpReply.Receiver receiver, Duration timeout) {
         HttpReply reply = exchange(method, path, "", "", timeout, receiver);
@@ -88,7 +100,7 @@ public final class AdminClient {
         }
     }
 
-    /** What an answer says that is no good one, to a request for {@code path}. */
+    /** Converts an error response to a request for {@code path} into an exception. */
     Refusal refusal(String path, HttpReply reply) {
         return reply.refusal()
                 .map(told -> OlderNode.explained(told, path, endpoint))
@@ -96,10 +108,10 @@ public final class AdminClient {
     }
 
     /**
-     * Sends what is too long for a request in memory.
+     * Streams a large request body from {@code sender} and returns the response body.
      *
-     * @param timeout until it is answered
-     * @throws Refusal what the node answered, or why there is no answer
+     * @param timeout the time limit until the response
+     * @throws Refusal if the node returns an error or does not respond
      */
     public String upload(String method, String path, HttpReply.Sender sender, Duration timeout) {
         HttpReply reply =
@@ -110,7 +122,11 @@ public final class AdminClient {
         throw refusal(path, reply);
     }
 
-    /** @param forwardedFor see {@link AdminRequest}; empty for a client's own request */
+    /**
+     * Sends a request and returns the response, whatever its status.
+     *
+     * @param forwardedFor the forwarding header (see {@link AdminRequest}), or empty if the request is not forwarded
+     */
     HttpReply exchange(String method, String path, String body, String forwardedFor, Duration timeout) {
         return exchange(method, path, body, forwardedFor, timeout, null);
     }
@@ -131,7 +147,7 @@ public final class AdminClient {
                 (in, out, host) -> HttpReply.exchange(in, out, host, method, path, body, headers, receiver));
     }
 
-    /** What is said on a connection. */
+    /** One request and response on an open connection. */
     private interface Exchange {
         HttpReply on(InputStream in, OutputStream out, String host) throws IOException;
     }
@@ -191,7 +207,10 @@ public final class AdminClient {
                 "See what is so: node-agent status");
     }
 
-    /** What a failed exchange means. Whoever asked for a change must learn where it may have happened. */
+    /**
+     * Converts an I/O failure into an exception. If a modifying request may have reached the node, the message says
+     * that its outcome is unknown.
+     */
     Refusal failed(String method, IOException e, Duration timeout) {
         if (!(e instanceof HttpReply.LostException lost)) {
             return unreachable(e, timeout);
@@ -213,8 +232,8 @@ public final class AdminClient {
     }
 
     /**
-     * The other side refuses the connection itself. With TLS 1.3 a client learns that its certificate is refused when
-     * it first reads.
+     * Returns whether the server sent a fatal TLS alert. With TLS 1.3, a client learns that its certificate was
+     * rejected only on its first read.
      */
     private static boolean isAlert(IOException e) {
         String message = e.getMessage();

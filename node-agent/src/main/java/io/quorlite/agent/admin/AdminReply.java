@@ -7,10 +7,10 @@ import java.nio.channels.FileChannel;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An answer as it goes out.
+ * A response of the admin API.
  *
- * @param bytes what is sent instead of {@code body}; null for a text
- * @param file the same, closed when that is done or given up
+ * @param bytes a binary body that replaces {@code body}, or null
+ * @param file a file that replaces {@code body}, or null; it is closed after the transfer completes or fails
  */
 public record AdminReply(
         int status,

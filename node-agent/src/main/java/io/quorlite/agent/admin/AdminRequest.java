@@ -9,10 +9,11 @@ import java.util.Map;
 /**
  * A request to the admin API.
  *
- * @param target path and query as they came
- * @param parameters the path's variables
- * @param query all values of each
- * @param forwardedFor the member that passed it on and the address it came from, with a blank between; empty for none
+ * @param target the raw path and query
+ * @param parameters the path variables
+ * @param query all values of each query parameter
+ * @param forwardedFor the forwarding member and the original client's address, separated by a space; empty if the
+ *     request was not forwarded
  */
 public record AdminRequest(
         String method,
@@ -22,14 +23,17 @@ public record AdminRequest(
         String body,
         Caller caller,
         String forwardedFor) {
-    /** Where it came from in the first place, without a port; a member that passes a request on is believed. */
+    /**
+     * Returns the original client's address, without a port. The forwarding header is trusted only from members and
+     * local callers.
+     */
     public String origin() {
         int blank = forwardedFor.indexOf(' ');
         boolean believed = caller.kind() == Caller.Kind.NODE || caller.kind() == Caller.Kind.LOCAL;
         return blank >= 0 && believed ? forwardedFor.substring(blank + 1) : caller.address();
     }
 
-    /** A variable of the path. */
+    /** Returns the value of a path variable. */
     public String parameter(String name) {
         String value = parameters.get(name);
         if (value == null) {
@@ -43,7 +47,11 @@ public record AdminRequest(
         return !values.isEmpty() && !values.get(0).equals("false");
     }
 
-    /** @throws Refusal if the body is not of that form */
+    /**
+     * Parses the body as JSON.
+     *
+     * @throws Refusal if the body is missing or does not match {@code type}
+     */
     public <T> T body(Class<T> type) {
         if (body.isBlank()) {
             throw new Refusal(ExitCode.USAGE, "MALFORMED", method + " " + target + " needs a body", "");

@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** What the admin API offers. */
+/** The route table of the admin API. */
 public final class AdminRoutes {
     private static final long PROBE_SECONDS = 10;
     private static final AdminReply NO_ANSWER =
@@ -42,10 +42,14 @@ public final class AdminRoutes {
         this.etcd = etcd;
     }
 
-    /** What a node has that others can join. */
+    /** The security components of a node that uses TLS, which other nodes need in order to join it. */
     public record Secured(Admissions admissions, NodeSecurity certificates, AuthorityRotation rotation) {}
 
-    /** @param secured null for a node in plain text, which nobody can join */
+    /**
+     * Builds the routes.
+     *
+     * @param secured null for a plaintext node, which other nodes cannot join
+     */
     public static Routes create(
             LocalNode node,
             StatusSource status,
@@ -147,7 +151,9 @@ public final class AdminRoutes {
         return Map.of("changes", configuration.reload());
     }
 
-    /** Forgets all history but the newest: an operator's step after deletions, as those free nothing by themselves. */
+    /**
+     * Compacts the history up to the current revision. Operators do this after deletions, which alone free no space.
+     */
     private Object compact() throws Exception {
         long revision = node.store().checkLinearizable().get(PROBE_SECONDS, TimeUnit.SECONDS);
         long compacted = node.store().compact(revision, true).get(60, TimeUnit.SECONDS);
@@ -159,7 +165,7 @@ public final class AdminRoutes {
         return Map.of("stopping", node.name());
     }
 
-    /** Those of the etcd port, and the node's own. */
+    /** Returns the metrics of the etcd port followed by the node's own. */
     private Object metrics() throws Exception {
         ProbeReply served = etcd.probe("GET", "/metrics").get(PROBE_SECONDS, TimeUnit.SECONDS);
         return new AdminReply(served.status(), served.contentType(), served.body() + NodeMetrics.text(node, etcd));

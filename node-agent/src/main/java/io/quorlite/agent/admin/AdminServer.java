@@ -40,23 +40,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves the admin API: on a Unix socket, whose permissions are its guard, and on a TCP port with TLS. Each has a thread of its own for its
- * connections, so that the socket goes on working whatever the port gets. Thread-safe.
+ * Serves the admin API on a Unix socket, protected by file permissions, and on a TCP port with TLS. Each listener has
+ * its own I/O thread, so that load on the TCP port cannot block the socket. Thread-safe.
  */
 public final class AdminServer implements AutoCloseable {
-    /** Set by a member that passes a request on to the leader; such a request goes no further. */
+    /**
+     * The header that a member sets when it forwards a request to the leader. Such a request is not forwarded again.
+     */
     static final String FORWARDED_FOR = "X-Forwarded-For-Member";
 
     private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
     private static final int BODY_BYTES_MAX = 64 << 10;
-    /** The first line may name a key, from which on others are wanted. */
+    /** The limit of the request line. It is large because the line may contain the start key of a range. */
     private static final int LINE_BYTES_MAX = BODY_BYTES_MAX;
 
     private static final int HEADER_BYTES_MAX = 8 << 10;
     private static final int CHUNK_BYTES_MAX = 8 << 10;
-    /** Connections to each address; newcomers wait. They come out of what the etcd port leaves to the store. */
+    /**
+     * The connection limit per listener; further connections wait. The descriptors come from those that the etcd port
+     * reserves for the store.
+     */
     private static final int CONNECTIONS_MAX = 64;
-    /** Of them, those of callers without a certificate. */
+    /** The share of the connections that callers without a certificate may use. */
     private static final int STRANGERS_MAX = CONNECTIONS_MAX / 2;
 
     private final Routes routes;
@@ -76,34 +81,36 @@ public final class AdminServer implements AutoCloseable {
     }
 
     /**
-     * Listens on a Unix socket for this host's operators: its owner and group. Where the machine has no epoll there is none, and the log
-     * says so.
+     * Listens on a Unix socket that the owner and group can access. If epoll is unavailable, logs a warning instead.
      */
     public void listen(Path socket) throws IOException {
         if (!Epoll.isAvailable()) {
             LOG.warn("no admin socket: a Unix socket needs Linux's epoll, which is not available here");
             return;
         }
-        Files.deleteIfExists(socket); // a leftover: who holds the data directory is the only one to serve it
+        Files.deleteIfExists(socket); // stale: only the holder of the data directory lock serves it
         bind(EpollServerDomainSocketChannel.class, new DomainSocketAddress(socket.toFile()), null, channel -> {});
         Files.setPosixFilePermissions(socket, PosixFilePermissions.fromString("rw-rw----"));
     }
 
-    /** Listens on a TCP port, for callers with a certificate; {@code identity} is asked at each connection. */
+    /**
+     * Listens on a TCP port with TLS. Callers authenticate by certificate. {@code identity} is consulted for each
+     * connection, so renewals take effect.
+     */
     public void listen(PeerAddress address, TlsIdentity identity, CallerCheck check) throws IOException {
         Class<? extends ServerChannel> type =
                 Epoll.isAvailable() ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
         Strangers strangers = new Strangers(STRANGERS_MAX);
         bind(type, new InetSocketAddress(address.host(), address.port()), strangers, channel -> {
             SSLEngine engine = identity.acceptingEngine();
-            engine.setWantClientAuth(true); // a joiner has none yet
+            engine.setWantClientAuth(true); // optional: a joining node has no certificate yet
             engine.setEnabledProtocols(new String[] {"TLSv1.3", "TLSv1.2"});
             channel.pipeline().addLast(new SslHandler(engine));
             channel.attr(RequestHandler.CALLER_CHECK).set(check);
         });
     }
 
-    /** For connections that present {@code identity} and believe whom it believes. */
+    /** Returns a TLS context that presents the certificate of {@code identity} and trusts its CAs. */
     public static SSLContext context(TlsIdentity identity) {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
@@ -118,7 +125,7 @@ public final class AdminServer implements AutoCloseable {
         void prepare(Channel channel);
     }
 
-    @SuppressWarnings("deprecation") // the successors of these classes changed twice across Netty's 4.x line
+    @SuppressWarnings("deprecation") // the replacements for these classes changed twice in Netty 4.x
     private EventLoopGroup loop() {
         DefaultThreadFactory factory = new DefaultThreadFactory("admin-io", true);
         EventLoopGroup loop =
@@ -146,9 +153,9 @@ public final class AdminServer implements AutoCloseable {
                                 .addLast(new HttpServerCodec(LINE_BYTES_MAX, HEADER_BYTES_MAX, CHUNK_BYTES_MAX))
                                 .addLast(new UploadHandler(routes, threads))
                                 .addLast(new HttpObjectAggregator(BODY_BYTES_MAX))
-                                .addLast(new FlowControlHandler()) // one request at a time, however many came at once
+                                .addLast(new FlowControlHandler()) // one request at a time, even if pipelined
                                 .addLast(new Patience(patience, strangers))
-                                .addLast(new ChunkedWriteHandler()) // files, as fast as they are read
+                                .addLast(new ChunkedWriteHandler()) // streams files with flow control
                                 .addLast(new RequestHandler(routes, threads, refusals));
                     }
                 });
@@ -157,7 +164,7 @@ public final class AdminServer implements AutoCloseable {
             if (strangers != null) {
                 var unused = loop.scheduleAtFixedRate(refusals::minuteIsOver, 1, 1, TimeUnit.MINUTES);
             }
-        } catch (Exception e) { // Netty throws the cause as it is, declared or not
+        } catch (Exception e) { // Netty rethrows checked exceptions undeclared
             throw new IOException("cannot listen on " + address + " for the admin API: " + e.getMessage(), e);
         }
     }

@@ -13,11 +13,14 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Makes a backup of this node and sends it: the file has no name, and is gone with the connection. */
+/**
+ * Creates a backup of this node and streams it to the client. The file is unlinked, so it disappears when the
+ * connection closes.
+ */
 public final class BackupRoute {
     public static final String PATH = "/v1/backups";
 
-    /** For a snapshot file of etcd. */
+    /** The path for a backup in etcd's snapshot format. */
     public static final String ETCD_PATH = PATH + "/etcd";
 
     private static final String WITHOUT = "without";
@@ -25,13 +28,17 @@ public final class BackupRoute {
     private final Datastore store;
     private final Runnable made;
 
-    /** @param made is told of each backup */
+    /**
+     * Creates the route.
+     *
+     * @param made called after each backup is created
+     */
     public BackupRoute(Datastore store, Runnable made) {
         this.store = store;
         this.made = made;
     }
 
-    /** Of a backup without these SQL databases. */
+    /** Returns the request path for a backup that excludes the given SQL databases. */
     public static String without(Collection<String> databases) {
         return databases.stream()
                 .map(name -> WITHOUT + "=" + URLEncoder.encode(name, StandardCharsets.UTF_8))

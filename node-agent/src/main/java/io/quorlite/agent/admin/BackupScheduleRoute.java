@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** When the cluster makes backups by itself, to see and to change for all members. */
+/** Shows and changes the cluster-wide schedule of automatic backups. */
 public final class BackupScheduleRoute {
     public static final String PATH = "/v1/backups/schedule";
 
@@ -23,17 +23,23 @@ public final class BackupScheduleRoute {
     private final SystemRecords records;
     private final Supplier<BackupSettings> settings;
 
-    /** @param settings of this node */
+    /**
+     * Creates the route.
+     *
+     * @param settings supplies this node's backup configuration
+     */
     public BackupScheduleRoute(SystemRecords records, Supplier<BackupSettings> settings) {
         this.records = records;
         this.settings = settings;
     }
 
     /**
-     * @param every seconds between two
-     * @param forCluster whether a command set it, rather than this node's configuration
-     * @param hereOn whether the node that was asked makes any
-     * @param hereDirectory where it would put them
+     * The backup schedule in effect.
+     *
+     * @param every the interval in seconds
+     * @param forCluster whether the schedule was set by a command, rather than by this node's configuration
+     * @param hereOn whether automatic backups are enabled on the responding node
+     * @param hereDirectory the responding node's backup directory
      */
     public record Schedule(
             boolean on,
@@ -44,7 +50,7 @@ public final class BackupScheduleRoute {
             String hereDirectory,
             BackupStatus status) {}
 
-    /** What is to be another; null for what stays. */
+    /** A change to the schedule. A null field keeps its current value. */
     public record Change(
             @Nullable Boolean on,
             @Nullable Long every,

@@ -5,13 +5,13 @@ import io.quorlite.agent.backup.BackupStatus;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What is said of backups that the cluster should have made by itself and has not. Pure. */
+/** Builds the status warnings for failed or overdue automatic backups. Does no I/O. */
 final class BackupWarnings {
     private static final String SEE = " See: node-agent backup schedule";
 
     private BackupWarnings() {}
 
-    /** {@code warnings}, and one where backups fail or are missing. */
+    /** Returns {@code warnings}, plus a warning if automatic backups fail or are overdue. */
     static List<Warning> warned(List<Warning> warnings, BackupStatus backup) {
         List<Warning> all = new ArrayList<>(warnings);
         if (backup.failure() != null) {

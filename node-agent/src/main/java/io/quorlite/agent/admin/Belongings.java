@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What a node has in the cluster's records and what ends with its membership: its certificates and those that lie in
- * its directory, for clients and administrators; with them the tokens that were made there, which count only while
- * their maker is believed; and what it told of itself. Thread-safe.
+ * Cleans up the system records of a removed node. Revokes its node certificates and the client and admin certificates
+ * stored in its directory, and deletes its node record. Join tokens that it issued become invalid too, because they
+ * depend on their issuer being trusted. Thread-safe.
  */
 public final class Belongings implements MemberBelongings {
     private static final String REASON = "it was removed";

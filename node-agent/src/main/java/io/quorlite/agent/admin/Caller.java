@@ -1,12 +1,12 @@
 package io.quorlite.agent.admin;
 
 /**
- * Who makes a request, as far as it was proved.
+ * The authenticated identity of a request's sender.
  *
- * @param name what the certificate names, empty for a Unix socket and for nobody
- * @param problem why a certificate that was shown does not count; empty where there is no such thing
- * @param address where the request came from, without a port; empty for a Unix socket
- * @param keptBy the member that has the certificate's key in its directory; 0 where that is not known
+ * @param name the name in the certificate; empty for a Unix socket or an anonymous caller
+ * @param problem why the presented certificate was rejected; empty if none was rejected
+ * @param address the source address without a port; empty for a Unix socket
+ * @param keptBy the ID of the member whose directory holds the certificate's key, or 0 if unknown
  */
 public record Caller(Kind kind, String name, String address, String problem, long keptBy) {
     public Caller(Kind kind, String name, String address, String problem) {
@@ -17,25 +17,25 @@ public record Caller(Kind kind, String name, String address, String problem, lon
         this(kind, name, address, "");
     }
 
-    /** By what right. */
+    /** How the caller authenticated. */
     public enum Kind {
-        /** May open the Unix socket. */
+        /** Connected through the Unix socket. */
         LOCAL,
-        /** Has an operator's certificate. */
+        /** Presented an admin certificate. */
         ADMIN,
-        /** Has a member's certificate. */
+        /** Presented a node certificate. */
         NODE,
-        /** Has shown no certificate that counts here. */
+        /** Presented no acceptable certificate. */
         ANONYMOUS
     }
 
-    /** What a route asks of its callers. */
+    /** The permission that a route requires. */
     public enum Access {
-        /** Nothing: the request carries its own proof. */
+        /** No permission. The route is public, or the request carries its own credential. */
         ANYONE,
-        /** To look. */
+        /** Permission to read. */
         READ,
-        /** To change things. */
+        /** Permission to make changes. */
         OPERATE
     }
 

@@ -2,9 +2,11 @@ package io.quorlite.agent.admin;
 
 import java.security.cert.X509Certificate;
 
-/** Says who the holder of a certificate is, whose chain was verified. Thread-safe; must not block. */
+/** Maps a certificate with a verified chain to a caller. Thread-safe; must not block. */
 @FunctionalInterface
 public interface CallerCheck {
-    /** One that is not accepted, as when it was revoked, makes its holder anonymous. */
+    /**
+     * Returns the caller for a certificate. A rejected certificate, such as a revoked one, yields an anonymous caller.
+     */
     Caller caller(X509Certificate certificate, String address);
 }

@@ -26,9 +26,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The cluster's certificates as operators see and change them; of a secured node. Blocks. */
+/**
+ * The admin operations that show, renew, revoke and rotate the certificates of a cluster with TLS. The methods block.
+ */
 public final class Certificates {
-    /** Time enough to hand new certificates to clients, which do not renew themselves. */
+    /**
+     * The default time for which the old CA stays trusted. Clients do not renew automatically, so operators need time
+     * to distribute new certificates.
+     */
     private static final Duration KEEP_OLD = Duration.ofHours(1);
 
     private static final Duration LOST_ANSWER = Duration.ofSeconds(5);
@@ -53,19 +58,25 @@ public final class Certificates {
         this.rotation = rotation;
     }
 
-    /** @param rotation null where no authority is being replaced */
+    /**
+     * The trusted CAs and the issued certificates.
+     *
+     * @param rotation the CA rotation in progress, or null if there is none
+     */
     public record CertificatesStatus(
             List<AuthorityStatus> authorities,
             List<CertificateStatus> certificates,
             @Nullable RotationStatus rotation) {}
 
     /**
-     * A replacement of the authority that is under way.
+     * A CA rotation in progress.
      *
-     * @param phase believe or reissue
-     * @param waitingFor the members that have not done their part
-     * @param keepOldUntil until when clients with the old files work at least, RFC 3339; null from a release before 0.3
-     * @param clientFilesReady whether {@code pki/} has the files that clients need afterwards
+     * @param phase {@code believe} (members add the new CA to their trust) or {@code reissue} (members get new
+     *     certificates)
+     * @param waitingFor the members that have not completed this phase
+     * @param keepOldUntil the earliest time at which old client certificates stop working, in RFC 3339; null from a
+     *     release before 0.3
+     * @param clientFilesReady whether {@code pki/} contains the files that clients need after the rotation
      */
     public record RotationStatus(
             String phase,
@@ -76,16 +87,26 @@ public final class Certificates {
             @Nullable String keepOldUntil,
             boolean clientFilesReady) {}
 
-    /** @param keepOldSeconds how long the old authority is believed at least; null for an hour */
+    /**
+     * A request to rotate the CA.
+     *
+     * @param keepOldSeconds the minimum time for which the old CA stays trusted; null for one hour
+     */
     record RotationWish(@Nullable Long keepOldSeconds) {}
 
-    /** @param notAfter RFC 3339 */
+    /**
+     * A trusted CA.
+     *
+     * @param notAfter the expiry time in RFC 3339
+     */
     public record AuthorityStatus(String pin, String subject, String notAfter) {}
 
     /**
-     * @param keptOn the node whose it is, or in whose directory it lies for clients and administrators; null where that
-     *     is not known
-     * @param state valid or revoked
+     * An issued certificate.
+     *
+     * @param keptOn the node that owns the certificate or, for client and admin certificates, stores it in its
+     *     directory; null if unknown
+     * @param state {@code valid} or {@code revoked}
      */
     public record CertificateStatus(
             String name, String role, @Nullable String keptOn, String serial, String notAfter, String state) {}
@@ -118,7 +139,7 @@ public final class Certificates {
                 .orElse(null);
     }
 
-    /** Begins to replace the authority; the leader goes on with it. */
+    /** Starts a CA rotation, which the leader then drives to completion. */
     Object rotate(AdminRequest request) throws Exception {
         Long seconds = request.body().isBlank()
                 ? null
@@ -166,7 +187,8 @@ public final class Certificates {
     }
 
     /**
-     * A member's by its name or id, also those of a former one; else those of a client or administrator of that name.
+     * Revokes the certificates of the current or former member with the given name or ID, or of the client or admin
+     * with that name.
      */
     Object revoke(AdminRequest request) throws Exception {
         String name = request.parameter("name");
@@ -186,7 +208,7 @@ public final class Certificates {
         try {
             return leader.onLeader(this::shutOut).handle(request);
         } catch (Refusal e) {
-            // Where the one who led was shut out, the answer came through it and was cut off with it.
+            // If the leader itself was revoked, its connection may have been closed before it could relay the response.
             boolean done = e.code().equals(AdminClient.NO_ANSWER)
                     && Steps.reached(
                             () -> revocations.deniedSince(member.get().id()).isPresent(), LOST_ANSWER);
@@ -197,7 +219,10 @@ public final class Certificates {
         }
     }
 
-    /** On the leader. A voter that nobody believes is one that is lost. */
+    /**
+     * Revokes a member's certificates; runs on the leader. A revoked voter is lost to the quorum, so the quorum guard
+     * applies.
+     */
     private Object shutOut(AdminRequest request) throws Exception {
         String name = request.parameter("name");
         Member member = MemberOperations.named(node.members().all(), name)
@@ -245,7 +270,10 @@ public final class Certificates {
                 ExitCode.USAGE, "NOT_FOUND", "Nobody named '" + name + "' has a certificate. Holders: " + holders, "");
     }
 
-    /** As many transactions as it takes; what was committed shows here, and is not among what is left. */
+    /**
+     * Commits the remaining changes in as many transactions as needed. {@code left} must omit the changes that have
+     * been committed.
+     */
     private void commitAll(Supplier<List<SystemTxn.Change>> left) throws Exception {
         for (List<SystemTxn.Change> now = left.get(); !now.isEmpty(); now = left.get()) {
             List<SystemTxn.Change> some = now.subList(0, Math.min(now.size(), SystemTxn.CHANGES_MAX));

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes what a watch hears of the past until a page is full, or the revision is reached that is the last one wanted.
+ * Collects historical watch events into one page, until the page is full or the last requested revision is reached.
  * Thread-safe.
  */
 final class ChangesPage implements WatchSink {
@@ -25,7 +25,11 @@ final class ChangesPage implements WatchSink {
     private int skip;
     private @Nullable Refusal failure;
 
-    /** @param skip how many events of the revision {@code from} are left out */
+    /**
+     * Creates a page for the revisions {@code from} to {@code to}, inclusive.
+     *
+     * @param skip the number of events of revision {@code from} to omit
+     */
     ChangesPage(long from, int skip, long to) {
         this.next = from;
         this.skip = skip;
@@ -69,9 +73,13 @@ final class ChangesPage implements WatchSink {
         }
     }
 
-    /** @param events of whole revisions, in their order */
+    /**
+     * Adds events to the page.
+     *
+     * @param events the events of complete revisions, in order
+     */
     private void take(List<WatchEvent> events) {
-        int place = 0; // among the events of one revision
+        int place = 0; // position within the current revision
         for (WatchEvent event : events) {
             KeyValue kv = event.event().kv();
             if (kv.modRevision() > to) {

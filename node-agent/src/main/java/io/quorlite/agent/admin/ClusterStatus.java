@@ -9,16 +9,17 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the cluster stands, as seen from one node; {@code GET /v1/status}.
+ * The cluster's status as one node sees it; the response to {@code GET /v1/status}.
  *
- * @param ha whether the cluster tolerates a failure as it stands now
- * @param faultTolerance how many of the voters that answer it may lose and go on writing
- * @param leader its name, null for none
- * @param backup the newest backup that the cluster made by itself; null from a version that made none
- * @param degraded what is wrong in words, with what to do; null if all is well
- * @param databases the SQL databases, by name; null where there are none
- * @param clusterVersion what all members understand, such as {@code 0.2}; null from one of version 0.1, which is that of all then
- * @param sqlRoom what SQL databases may take, as the leader has it; null where they have no quota
+ * @param ha whether the cluster can currently tolerate a failure
+ * @param faultTolerance the number of working voters that may fail without stopping writes
+ * @param leader the leader's name, or null if there is no leader
+ * @param backup the state of automatic backups; null from a version without them
+ * @param degraded a description of the problem and its remedy, or null if the cluster is healthy
+ * @param databases the SQL databases sorted by name, or null if there are none
+ * @param clusterVersion the version that all members support, such as {@code 0.2}; null from a 0.1 node, which implies
+ *     cluster version 0.1
+ * @param sqlRoom the leader's view of the SQL quota, or null if there is no quota
  */
 public record ClusterStatus(
         String apiVersion,
@@ -43,15 +44,15 @@ public record ClusterStatus(
     static final String KIND = "ClusterStatus";
     static final String NO_LEADER = "No leader";
 
-    /** Whether nothing can be written: no leader is known, or there is no majority for one. */
+    /** Returns whether writes are impossible because no leader is known or there is no quorum. */
     public boolean hasNoLeader() {
         return degraded != null && degraded.startsWith(NO_LEADER);
     }
 
     /**
-     * The same with what the cluster's version is, and a word where it could be a later one.
+     * Returns a copy with the cluster version set, and with a warning if an upgrade could be finalized.
      *
-     * @param told what a member said of its program, by its id
+     * @param told returns the binary version that a member reported, given its ID
      */
     ClusterStatus at(Release version, Function<String, Optional<Release>> told) {
         List<Warning> all = new ArrayList<>(warnings);
@@ -94,13 +95,21 @@ public record ClusterStatus(
                         .isPresent();
     }
 
-    /** @param needed how many of the voters make a majority */
+    /**
+     * The voter counts.
+     *
+     * @param needed the quorum size
+     */
     public record Quorum(int voters, int healthy, int needed) {
         public boolean holds() {
             return healthy >= needed;
         }
     }
 
-    /** @param code a stable word for programs, beginning with {@code W-} */
+    /**
+     * A warning in the status.
+     *
+     * @param code a stable identifier for scripts, starting with {@code W-}
+     */
     public record Warning(String code, String text) {}
 }

@@ -21,15 +21,15 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Puts together what the members answered, and judges it. Pure. */
+/** Aggregates the members' status responses into the cluster's status and health. Does no I/O. */
 final class ClusterSummary {
-    /** Ends the name of an alarm that does not end by itself. */
+    /** The suffix of an alarm that must be cleared manually. */
     private static final String UNTIL_DISARMED = " until disarmed";
 
-    /** Of a member that is being given the others' data. */
+    /** The alarm of a corrupt member that is being rebuilt from a snapshot. */
     private static final String REBUILDING = "CORRUPT rebuilding";
 
-    /** A member that its leader has heard of within this is there. */
+    /** A member counts as reachable if the leader has heard from it within this time. */
     private static final long SILENT_MILLIS_MAX = 2_000;
 
     /** A member rejects writes while more committed entries than this wait to be applied. */
@@ -42,9 +42,9 @@ final class ClusterSummary {
     private ClusterSummary() {}
 
     /**
-     * A member as the asked node knows it without asking.
+     * What the local node knows about a member without contacting it.
      *
-     * @param damaged whether it has said that its data is
+     * @param damaged whether the member has reported that its data is corrupt
      */
     record Known(
             Member member,
@@ -52,11 +52,14 @@ final class ClusterSummary {
             @Nullable NodeRecord nodeRecord,
             boolean damaged) {}
 
-    /** When a certificate holds. */
+    /** A certificate's validity period. */
     record Validity(Instant begin, Instant end) {
         static final Validity EVER = new Validity(Instant.MIN, Instant.MAX);
 
-        /** What to say where the clock was ahead when it was made; null where it holds already. */
+        /**
+         * Returns the error message for a certificate that is not valid yet because the issuing clock was ahead, or
+         * null if its validity has begun.
+         */
         @Nullable String notYet(Instant now) {
             return now.isBefore(begin)
                     ? "clients are refused until " + begin + ", in " + Durations.words(Duration.between(now, begin))
@@ -66,7 +69,7 @@ final class ClusterSummary {
         }
     }
 
-    /** What a member said of itself, or why it did not. */
+    /** A member's status response, or the reason why there is none. */
     record Answer(@Nullable NodeStatus status, String failure) {
         static final Answer NOT_ASKED = new Answer(null, "");
 
@@ -83,7 +86,11 @@ final class ClusterSummary {
         return of(local, known, answers, Validity.EVER, BackupStatus.NONE, now);
     }
 
-    /** @param authority of the one that signs the cluster's certificates */
+    /**
+     * Builds the cluster status.
+     *
+     * @param authority the validity period of the CA that signs the cluster's certificates
+     */
     static ClusterStatus of(
             NodeStatus local,
             List<Known> known,
@@ -172,7 +179,7 @@ final class ClusterSummary {
         return !status.ready() && status.commitIndex() - status.appliedIndex() > APPLY_LAG_MAX;
     }
 
-    /** Of those that say they lead, the one in the highest term. */
+    /** Returns the status of the self-declared leader with the highest term, or null if there is none. */
     private static @Nullable NodeStatus leader(Map<Long, Answer> answers) {
         NodeStatus leader = null;
         for (Answer answer : answers.values()) {
@@ -184,7 +191,7 @@ final class ClusterSummary {
         return leader;
     }
 
-    /** A leader that nobody could ask may still be known by its followers. */
+    /** Returns the leader's name, or null. Falls back to the local node's view if the leader could not be queried. */
     private static @Nullable String leaderName(NodeStatus local, @Nullable NodeStatus leader, List<Known> known) {
         String id = leader != null ? leader.id() : local.leaderId();
         return known.stream()
@@ -228,7 +235,10 @@ final class ClusterSummary {
                 health.message());
     }
 
-    /** Of a member that cannot be asked the leader knows what it has, once it has heard of it. */
+    /**
+     * Returns a member's lag in log entries, or null if it is unknown. For a member that cannot be queried, uses the
+     * leader's match index.
+     */
     private static @Nullable Long lag(
             @Nullable NodeStatus status, NodeStatus.@Nullable Progress progress, @Nullable NodeStatus leader) {
         long has = status != null ? status.appliedIndex() : progress != null ? progress.matchIndex() : 0;
@@ -323,7 +333,7 @@ final class ClusterSummary {
         boolean heard =
                 progress != null && progress.silentMillis() != null && progress.silentMillis() < SILENT_MILLIS_MAX;
         if (known.damaged() && (heard || leader == null)) {
-            return BEING_REBUILT; // at its start it has no admin API yet
+            return BEING_REBUILT; // during startup its admin API is not up yet
         }
         if (heard) {
             return answer.failure().isEmpty()
@@ -389,7 +399,7 @@ final class ClusterSummary {
         try {
             return end == null ? null : Duration.between(now, Instant.parse(end));
         } catch (DateTimeParseException e) {
-            return null; // of a version that writes it otherwise
+            return null; // another version may use a different format
         }
     }
 

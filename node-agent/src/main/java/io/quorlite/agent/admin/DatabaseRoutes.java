@@ -9,7 +9,7 @@ import io.quorlite.datastore.DatastoreException;
 import java.io.IOException;
 import java.util.List;
 
-/** Which SQL databases there are; what is in them goes another way. */
+/** The routes that list, drop and export SQL databases. SQL statements do not use the admin API. */
 public final class DatabaseRoutes {
     public static final String PATH = "/v1/databases";
 
@@ -18,7 +18,7 @@ public final class DatabaseRoutes {
 
     private final Databases databases;
 
-    /** The names, in order. */
+    /** The sorted names of the databases. */
     public record Names(List<String> databases) {}
 
     private DatabaseRoutes(Databases databases) {
@@ -32,17 +32,21 @@ public final class DatabaseRoutes {
                 .add("POST", fileOf("{name}"), Access.OPERATE, of::file);
     }
 
-    /** Of one database. */
+    /** Returns the path of one database. */
     public static String pathOf(String name) {
         return PATH + "/" + name;
     }
 
-    /** Where an ordinary file of SQLite's is made of it and sent. */
+    /** Returns the path that exports a database as a plain SQLite file. */
     private static String fileOf(String name) {
         return pathOf(name) + "/file";
     }
 
-    /** @param stale whether what that node has is enough */
+    /**
+     * Returns the path that exports a database as a plain SQLite file.
+     *
+     * @param stale whether the node's local data suffices even if it may lack committed writes
+     */
     public static String fileOf(String name, boolean stale) {
         return fileOf(name) + "?" + STALE + "=" + stale;
     }

@@ -8,12 +8,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How an SQL database stands in the cluster.
+ * The cluster-wide status of an SQL database.
  *
- * @param sizeBytes on the member where it takes most
- * @param lagEntries of the member that is furthest behind
- * @param state healthy, or degraded where a member has yet to be given it, or nobody has it whole
- * @param message which members these are; empty for none
+ * @param sizeBytes the largest size on any member
+ * @param lagEntries the largest lag of any member, in log entries
+ * @param state {@code healthy}, or {@code degraded} if a member needs a snapshot or disk space, or no member has an
+ *     intact replica
+ * @param message names the affected members; empty if there are none
  */
 public record DatabaseSummary(String name, long sizeBytes, long lagEntries, String state, String message) {
     private static final String HEALTHY = "healthy";
@@ -23,10 +24,10 @@ public record DatabaseSummary(String name, long sizeBytes, long lagEntries, Stri
     }
 
     /**
-     * By name; null where nobody has one.
+     * Returns the summaries sorted by name, or null if no member has a database.
      *
-     * @param members that have answered
-     * @param all how many there are
+     * @param members the statuses of the members that responded
+     * @param all the total number of members
      */
     static @Nullable List<DatabaseSummary> of(Collection<NodeStatus> members, int all) {
         TreeMap<String, List<DatabaseStatus>> found = new TreeMap<>();
@@ -63,7 +64,12 @@ public record DatabaseSummary(String name, long sizeBytes, long lagEntries, Stri
         return summaries.isEmpty() ? null : summaries;
     }
 
-    /** @param without the names of those that lack it, of {@code all} */
+    /**
+     * Describes which members need a snapshot of a database.
+     *
+     * @param without the names of those members
+     * @param all the total number of members
+     */
     private static String copies(List<String> without, int all) {
         return without.size() == all
                 ? "no node has all of it: restore a backup, or save what is left and drop it"

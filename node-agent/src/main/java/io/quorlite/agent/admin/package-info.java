@@ -1,4 +1,4 @@
-/** The admin API of a node: its server, its client, and the records both speak in. */
+/** A node's admin API: the server, the client, and the JSON records that they exchange. */
 @NullMarked
 package io.quorlite.agent.admin;
 
