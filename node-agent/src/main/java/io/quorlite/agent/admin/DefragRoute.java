@@ -16,8 +16,8 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has a member give back the room that its database does not need: this one, or another over its admin API. Writes and reads go on.
- * Blocks. Thread-safe.
+ * Defragments a member's database to reclaim unused disk space. A request for another member is forwarded to that
+ * member's admin API. Reads and writes continue meanwhile. Blocking and thread-safe.
  */
 public final class DefragRoute {
     public static final String PATH = "/v1/defrag";
@@ -25,7 +25,7 @@ public final class DefragRoute {
     private static final long SECONDS_MAX = 600;
     private static final Set<String> FIELDS = Set.of("member", "timeoutSeconds");
 
-    /** For the last step, and the way there. */
+    /** Extra time beyond the requested timeout, for the last defragmentation step and for forwarding. */
     private static final Duration GRACE = Duration.ofSeconds(20);
 
     private final LocalNode node;
@@ -35,18 +35,18 @@ public final class DefragRoute {
     }
 
     /**
-     * What is asked for.
+     * A defragmentation request.
      *
-     * @param member by name or id; null for the one that is asked
-     * @param timeoutSeconds after how long to be content with what has been given back; null for a minute
+     * @param member the member's name or ID; null for the node that receives the request
+     * @param timeoutSeconds the time after which defragmentation stops with a partial result; null for one minute
      */
     public record Wish(@Nullable String member, @Nullable Long timeoutSeconds) {}
 
     /**
-     * What a member gave back.
+     * The result of a defragmentation.
      *
-     * @param bytesBefore what the database's files took
-     * @param complete false where the time was over before all was done; the next call goes on there
+     * @param bytesBefore the previous size of the database files
+     * @param complete false if the timeout expired first; the next call continues the work
      */
     public record Given(String member, long bytesBefore, long bytesAfter, boolean complete) {}
 

@@ -11,11 +11,11 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** What is said of the members' disks where they have little room or none. Pure. */
+/** Builds the status messages about members that are low on disk space. Does no I/O. */
 final class DiskRoom {
     private DiskRoom() {}
 
-    /** Of one member; null where its disk is not full. */
+    /** Returns the message for a member whose disk is full, or null if it is not full. */
     static @Nullable String message(NodeStatus status) {
         NodeStatus.Disk disk = status.disk();
         return disk == null || !disk.isFull()
@@ -23,7 +23,7 @@ final class DiskRoom {
                 : "its disk is full" + (disk.room().equals("none") ? "" : " but for " + Sizes.words(disk.freeBytes()));
     }
 
-    /** What to do about full disks; null where there are none. */
+    /** Returns a message that names the full disks and the remedy, or null if no disk is full. */
     static @Nullable String degraded(Collection<Answer> answers) {
         List<NodeStatus> full = with(answers, NodeStatus.Disk::isFull);
         if (full.isEmpty()) {
@@ -36,7 +36,7 @@ final class DiskRoom {
                 + ", or delete keys and compact: node-agent compact. Writes are then taken again by themselves";
     }
 
-    /** {@code warnings} and one for each disk with little room. */
+    /** Returns {@code warnings}, plus a warning for each member that is low on disk space. */
     static List<Warning> warned(List<Warning> warnings, Collection<Answer> answers) {
         List<Warning> all = new ArrayList<>(warnings);
         for (NodeStatus status : with(answers, NodeStatus.Disk::isScarce)) {

@@ -6,9 +6,9 @@ import io.quorlite.replication.PeerAddress;
 import java.nio.file.Path;
 import java.util.Locale;
 
-/** Where a node's admin API is. */
+/** The address of a node's admin API. */
 public sealed interface Endpoint {
-    /** A Unix socket: whoever may open it may do everything. */
+    /** A Unix socket. Any process that can open it has all permissions. */
     record Local(Path socket) implements Endpoint {
         @Override
         public String toString() {
@@ -24,7 +24,11 @@ public sealed interface Endpoint {
         }
     }
 
-    /** @throws Refusal if {@code text} is neither unix:///path nor https://host:port */
+    /**
+     * Parses the value of {@code --endpoint}.
+     *
+     * @throws Refusal if {@code text} is neither {@code unix:///path} nor {@code https://host:port}
+     */
     static Endpoint parse(String text) {
         if (text.startsWith("unix://") && text.length() > "unix://".length()) {
             return new Local(Path.of(text.substring("unix://".length())));

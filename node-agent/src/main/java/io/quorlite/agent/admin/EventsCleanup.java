@@ -23,8 +23,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Deletes Kubernetes' events, a bounded number for each request: whoever asks goes on with what the answer says. Only the versions it has
- * listed go. Deletions are taken also where the quota or the disk is used up. Blocks. Thread-safe.
+ * Deletes Kubernetes Event objects in steps of limited size. Each response has a cursor for the client's next request.
+ * An event is deleted only if it is unchanged since it was listed. Deletions succeed even if the quota or the disk is
+ * exhausted. Blocking and thread-safe.
  */
 public final class EventsCleanup {
     public static final String PATH = "/v1/events/cleanup";
@@ -32,10 +33,16 @@ public final class EventsCleanup {
     private static final int STEP_EVENTS_MAX = 10_000;
     private static final int STEP_KEY_BYTES_MAX = 2 << 20;
 
-    /** A transaction may have 128 operations, and one more is inside each of these. */
+    /**
+     * The number of deletions per transaction. The limit is 128 operations, and each deletion is nested in a
+     * transaction of its own, which adds one.
+     */
     private static final int BATCH_EVENTS = 100;
 
-    /** API servers hang up to a thousand events on one lease. */
+    /**
+     * The number of concurrent lease TTL lookups. API servers attach up to 1,000 events to one lease, so there are few
+     * leases.
+     */
     private static final int QUESTIONS_AT_ONCE = 64;
 
     private static final Set<String> FIELDS =
@@ -55,7 +62,7 @@ public final class EventsCleanup {
 
     Object handle(AdminRequest request) throws InterruptedException {
         for (String field : request.body(JsonObject.class).keySet()) {
-            if (!FIELDS.contains(field)) { // it may have been to say that nothing is to be deleted
+            if (!FIELDS.contains(field)) { // it could be a misspelled dryRun
                 throw new Refusal(
                         ExitCode.USAGE,
                         "MALFORMED",
@@ -106,7 +113,7 @@ public final class EventsCleanup {
                 store.range(Op.Range.of(range, 0, limit), ReadLevel.LINEARIZABLE, Listing::new), "listing events");
     }
 
-    /** Keeps of each event what it takes to delete it. */
+    /** A range sink that retains only the fields needed to delete each event. */
     private static final class Listing implements RangeSink<Read> {
         private final List<Found> found = new ArrayList<>();
         private long keyBytes;
@@ -128,7 +135,10 @@ public final class EventsCleanup {
         }
     }
 
-    /** An event without a lease has no end, and is not in the map. */
+    /**
+     * Returns the remaining TTL in seconds of each event's lease, by lease ID. Events without a lease never expire and
+     * have no entry.
+     */
     private Map<Long, Long> secondsLeft(List<Found> found, EventsWish wish) throws InterruptedException {
         Map<Long, Long> secondsLeft = new HashMap<>();
         if (wish.minTTLToKeepSeconds() == null) {
@@ -151,7 +161,7 @@ public final class EventsCleanup {
         return secondsLeft;
     }
 
-    /** Returns those that were still as they had been listed. */
+    /** Deletes the events that are unchanged since they were listed, and returns those. */
     List<Found> delete(List<Found> doomed) throws InterruptedException {
         List<Found> gone = new ArrayList<>();
         for (List<Found> batch : parts(doomed, BATCH_EVENTS)) {

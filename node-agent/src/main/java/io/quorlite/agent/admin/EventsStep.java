@@ -4,16 +4,20 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which events went, or would go, in one step of a clean-up.
+ * The events that one cleanup step deleted, or would delete in a dry run.
  *
- * @param revision of the store when they were looked for
- * @param next begins the next step; null after the last
+ * @param revision the store's revision when the events were listed
+ * @param next the cursor for the next step, or null after the last step
  */
 public record EventsStep(
         boolean dryRun,
         long revision,
         List<Event> events,
         @Nullable String next) {
-    /** @param bytes of key and value */
+    /**
+     * A deleted event.
+     *
+     * @param bytes the size of its key and value
+     */
     public record Event(String namespace, String key, long bytes) {}
 }

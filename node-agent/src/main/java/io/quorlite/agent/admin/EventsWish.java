@@ -3,14 +3,14 @@ package io.quorlite.agent.admin;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which of Kubernetes' events are to go; {@code POST /v1/events/cleanup}.
+ * A request to delete Kubernetes events; the body of {@code POST /v1/events/cleanup}.
  *
- * @param dryRun only says which they are
- * @param minTTLToKeepSeconds events that have at least so long to live stay; null where none stays for that
- * @param namespace whose events; null for all namespaces
- * @param prefix under which the API servers store ({@code --etcd-prefix}); null for their default
- * @param upToRevision events written later stay; null for none
- * @param after where the step before this one ended, as it said; null for the first
+ * @param dryRun whether to list the events without deleting them
+ * @param minTTLToKeepSeconds events with at least this remaining TTL are kept; null to ignore the TTL
+ * @param namespace the namespace to clean, or null for all
+ * @param prefix the API servers' {@code --etcd-prefix}, or null for their default
+ * @param upToRevision events written after this revision are kept; null for no limit
+ * @param after the cursor from the previous step, or null for the first step
  */
 public record EventsWish(
         boolean dryRun,

@@ -15,7 +15,7 @@ import java.nio.channels.FileChannel;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Sends a file as an answer, a piece at a time as its receiver reads, and ends the connection with it. */
+/** Streams a file as an HTTP response with flow control, and then closes the connection. */
 final class FileReply {
     private static final Logger LOG = LoggerFactory.getLogger(FileReply.class);
     private static final int PIECE_BYTES = 64 << 10;

@@ -6,17 +6,20 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * Requests that a browser makes on behalf of another site's page. It shows its user's certificate with them, unasked, so that any page
- * which an operator looks at could operate the cluster.
+ * Detects cross-site request forgery. A browser sends the user's client certificate automatically, so without this
+ * check any page that an operator visits could change the cluster.
  */
 final class ForeignPage {
     private static final String SITE = "Sec-Fetch-Site";
-    /** From this node's own page, and what the user typed. */
+    /** The {@code Sec-Fetch-Site} values of this node's own page and of URLs that the user entered. */
     private static final Set<String> OWN = Set.of("same-origin", "none");
 
     private ForeignPage() {}
 
-    /** Whether it asks for a change. What it reads, the browser keeps from it; and no program but a browser sends these headers. */
+    /**
+     * Returns whether this is a modifying cross-site request. Reads are allowed, because the browser hides their
+     * responses from the page. Other clients do not send these headers.
+     */
     static boolean wantsChange(String method, HttpHeaders headers) {
         if (method.equals("GET") || method.equals("HEAD")) {
             return false;
@@ -25,7 +28,7 @@ final class ForeignPage {
         if (site != null) {
             return !OWN.contains(site.toLowerCase(Locale.ROOT));
         }
-        String origin = headers.get(HttpHeaderNames.ORIGIN); // of browsers before 2023
+        String origin = headers.get(HttpHeaderNames.ORIGIN); // fallback for browsers before 2023
         return origin != null && !origin.equalsIgnoreCase("https://" + headers.get(HttpHeaderNames.HOST));
     }
 }

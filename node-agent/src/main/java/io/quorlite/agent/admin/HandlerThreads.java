@@ -9,9 +9,9 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The threads that requests are handled on. What anybody may ask has its own, so that nobody without a certificate keeps operators
- * waiting, least of all when the quorum is lost and each answer takes its time. Where all are busy, and their queue full, requests are
- * refused. Thread-safe.
+ * The thread pools for admin requests. Unauthenticated routes have a separate pool, so that they cannot delay
+ * operators, especially during quorum loss, when responses are slow. Requests are rejected if a pool and its queue are
+ * full. Thread-safe.
  */
 final class HandlerThreads implements AutoCloseable {
     private static final int OPERATORS = 8;

@@ -16,7 +16,7 @@ final class HeapWarnings {
 
     private HeapWarnings() {}
 
-    /** Returns {@code warnings} and one more for each such member. */
+    /** Returns {@code warnings}, plus a warning for each member whose key index is near its limit. */
     static List<Warning> warned(List<Warning> warnings, Collection<NodeStatus> members) {
         List<Warning> all = new ArrayList<>(warnings);
         for (NodeStatus member :

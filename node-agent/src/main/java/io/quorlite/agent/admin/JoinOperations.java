@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Tokens, and who joins with them; of a secured node. Blocks. */
+/** The admin operations that manage join tokens and admit joining nodes, in a cluster with TLS. The methods block. */
 final class JoinOperations {
     private final LocalNode node;
     private final Admissions admissions;
@@ -82,7 +82,10 @@ final class JoinOperations {
         }
     }
 
-    /** Admin addresses: this node's first, as whoever asked it can reach it; then those of members in their order. */
+    /**
+     * Returns the admin addresses for a token: this node's first, because the requester can reach it, and then the
+     * other members'.
+     */
     private List<PeerAddress> endpoints() {
         List<PeerAddress> endpoints = new ArrayList<>();
         String own = node.addresses().admin();
@@ -115,7 +118,7 @@ final class JoinOperations {
         return shown(admissions.tokens().revoke(id));
     }
 
-    /** Without the hash of its secret, which nobody needs. */
+    /** Returns a token's fields for display, without the hash of its secret. */
     private static Map<String, Object> shown(TokenRecord token) {
         Instant now = Instant.now();
         Map<String, Object> shown = new LinkedHashMap<>();

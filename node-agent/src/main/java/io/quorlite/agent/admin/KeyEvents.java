@@ -16,12 +16,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What happened to keys from a revision on: a request waits, without a thread, until there is something or its time is
- * over, and says where the next one is to go on. So nothing is missed between two.
+ * Long polling for key changes from a given revision. A request waits, without holding a thread, until there are events
+ * or it times out. The response has the start revision for the next request, so no event is missed.
  */
 final class KeyEvents {
     private static final long WAIT_SECONDS_MAX = 30;
-    /** What comes within this time of the first event is told with it. */
+    /** Events that arrive within this time after the first event are returned in the same response. */
     private static final long GATHER_MILLIS = 100;
 
     private static final int EVENTS_MAX = 1_000;
@@ -47,7 +47,7 @@ final class KeyEvents {
         }
     }
 
-    /** Takes events until somebody ends it. */
+    /** Collects events until {@code end} is called. */
     private static final class Gathered implements WatchSink {
         final CompletableFuture<KeyRoutes.EventPage> page = new CompletableFuture<>();
         private final List<KeyRoutes.Event> events = new ArrayList<>();
@@ -100,7 +100,7 @@ final class KeyEvents {
         synchronized void end() {
             KeyRoutes.EventPage gathered = new KeyRoutes.EventPage(List.copyOf(events), next);
             page.completeAsync(
-                    () -> gathered); // what hangs on it closes the stream, which is not to wait for this lock
+                    () -> gathered); // async: dependent stages close the stream, which must not happen under this lock
         }
 
         @Override

@@ -13,29 +13,30 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Some keys with their values as they go from a node to whoever copies them. Not JSON: that would cost the node ten times the work
- * of reading them.
+ * A page of keys and values in the binary format that a node sends to a client that copies them. Encoding them as JSON
+ * would cost the node ten times as much as reading them.
  *
  * <pre>
- * row      1, length and bytes of the key, length and bytes of the value (-1 for a deletion),
- *          create revision, mod revision, version, lease
- * end      0, revision, compacted, skip, more
+ * row   1, length and bytes of the key, length and bytes of the value (-1 for a deletion),
+ *       create revision, mod revision, version, lease
+ * end   0, revision, compacted, skip, more
  * </pre>
  *
- * Lengths and {@code skip} are 32 bits, the other numbers 64, the highest byte first.
+ * Lengths and {@code skip} have 32 bits and the other numbers 64, all big-endian.
  *
- * @param rows deletions have no value and version 0
- * @param revision that keys were read at; of changes the one to go on from
- * @param compacted the revision up to which the history is gone
- * @param skip of changes: how many of that revision's are known already, as one may delete a million keys
- * @param more whether there are others behind the last one
+ * @param rows the rows; a deletion has an empty value and version 0
+ * @param revision the revision at which the keys were read or, in a page of changes, the revision to continue from
+ * @param compacted the store's compaction revision
+ * @param skip in a page of changes, the number of events of {@code revision} that were already sent; one revision may
+ * delete a million keys
+ * @param more whether more keys follow the last row
  */
 public record KeyPage(List<KeyValue> rows, long revision, long compacted, int skip, boolean more) {
     private static final int ROW = 1;
     private static final int END = 0;
     private static final int DELETED = -1;
 
-    /** Not thread-safe. */
+    /** The encoder of a page. Not thread-safe. */
     static final class Writer {
         private final ByteArrayOutputStream bytes = new ByteArrayOutputStream(1 << 16);
         private final DataOutputStream out = new DataOutputStream(bytes);
@@ -53,7 +54,7 @@ public record KeyPage(List<KeyValue> rows, long revision, long compacted, int sk
                 out.writeLong(row.version());
                 out.writeLong(row.lease());
             } catch (IOException e) {
-                throw new UncheckedIOException(e); // memory takes it
+                throw new UncheckedIOException(e); // cannot happen when writing to memory
             }
         }
 
@@ -75,7 +76,11 @@ public record KeyPage(List<KeyValue> rows, long revision, long compacted, int sk
         }
     }
 
-    /** @throws IOException if that is no whole page */
+    /**
+     * Decodes a page.
+     *
+     * @throws IOException if the page is truncated
+     */
     public static KeyPage read(byte[] page) throws IOException {
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(page));
         List<KeyValue> rows = new ArrayList<>();

@@ -21,8 +21,8 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * The keys of clients, to be looked at without etcd's tools. Only for operators, as values may be secrets, and in pages
- * whose size has a bound. Keys are written as {@link KeyText} has them.
+ * The routes for browsing the key space without etcd's tools. They require operator permission, because values may be
+ * secrets, and return pages of limited size. Keys are encoded with {@link KeyText}.
  */
 public final class KeyRoutes {
     public static final String LIST = "/v1/keys";
@@ -32,12 +32,19 @@ public final class KeyRoutes {
 
     private static final int PAGE_KEYS_MAX = 1_000;
     private static final int PAGE_CHARS_MAX = 1 << 20;
-    /** Only the first bytes of each are looked at, and nothing is kept of them. */
+    /**
+     * The key limit of one request for storage formats. It can be high, because only the start of each value is
+     * examined and no value is retained.
+     */
     private static final int FORMS_KEYS_MAX = 5_000;
 
     private final Datastore store;
 
-    /** @param version how often the key was written since it was created */
+    /**
+     * The metadata of a key.
+     *
+     * @param version the number of writes since the key was created
+     */
     public record Key(String key, int bytes, long createRevision, long modRevision, long version, long lease) {
         static Key of(RowView row) {
             return new Key(
@@ -51,26 +58,39 @@ public final class KeyRoutes {
     }
 
     /**
-     * @param revision that the keys were read at
-     * @param more whether there are others behind the last one
+     * A page of keys.
+     *
+     * @param revision the revision at which the keys were read
+     * @param more whether more keys follow
      */
     public record Page(long revision, List<Key> keys, boolean more) {}
 
     /**
-     * A key with its value.
+     * A key and its value.
      *
-     * @param form what an API server stored it as; empty where none did
-     * @param value in base64
+     * @param form the API version and kind of the Kubernetes object in the value; empty for other values
+     * @param value the value in Base64
      */
     public record Value(long revision, Key key, String form, String value) {}
 
-    /** @param change {@code put} or {@code delete} */
+    /**
+     * A change of a key.
+     *
+     * @param change {@code put} or {@code delete}
+     */
     public record Event(String change, long revision, int bytes, String key) {}
 
-    /** @param next the revision to ask for next, so that nothing is missed */
+    /**
+     * A page of changes.
+     *
+     * @param next the start revision for the next request
+     */
     public record EventPage(List<Event> events, long next) {}
 
-    /** How many objects are stored in each form: {@code apiVersion kind}; next is empty after the last key. */
+    /**
+     * The number of Kubernetes objects for each {@code apiVersion kind}. {@code next} is the cursor, and is empty after
+     * the last key.
+     */
     public record Forms(Map<String, Integer> forms, String next) {}
 
     private KeyRoutes(Datastore store) {
@@ -87,7 +107,7 @@ public final class KeyRoutes {
 
     private Object list(AdminRequest request) throws InterruptedException {
         long limit = Math.min(PAGE_KEYS_MAX, number(request, "limit", PAGE_KEYS_MAX));
-        if (limit < 1) { // which means all of them elsewhere
+        if (limit < 1) { // the store would treat it as unlimited
             throw new Refusal(ExitCode.USAGE, "MALFORMED", "limit: 1 or more, not " + limit, "");
         }
         long asked = number(request, "revision", 0);
@@ -151,7 +171,7 @@ public final class KeyRoutes {
         return Steps.done(store.range(range, ReadLevel.LINEARIZABLE, sink), "the keys were not read");
     }
 
-    /** Those with the prefix that is asked for, behind the last one of the page before. */
+    /** Returns the range of keys that have the request's {@code prefix} and come after its {@code after} cursor. */
     static KeyRange keys(AdminRequest request) {
         KeyRange all = KeyRange.prefix(KeyText.parse(text(request, "prefix")));
         String after = text(request, "after");

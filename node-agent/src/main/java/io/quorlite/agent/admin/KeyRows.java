@@ -16,15 +16,15 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * All keys with their values, and what became of them, for who takes them elsewhere to work on them. Page by page, each a {@link KeyPage}: the node
- * holds nothing between two, neither memory nor a place in its database that would keep a WAL from being started over. One
- * page is read at a time, whoever asks, and where there are writes the reader rests after each.
+ * The routes that export all keys with their values, and their changes, as a series of {@link KeyPage}s. Between pages
+ * the node holds neither memory nor a read transaction, which would prevent a WAL reset. Only one page is read at a
+ * time over all clients, and the reader pauses after each page if there are concurrent writes.
  */
 public final class KeyRows {
     public static final String ROWS = "/v1/keys/rows";
     public static final String CHANGES = "/v1/keys/changes";
 
-    /** Of keys and values; the last one may exceed it. */
+    /** The size limit of a page. The last row may exceed it. */
     static final int PAGE_BYTES_MAX = 1 << 20;
 
     private static final int PAGE_ROWS_MAX = 10_000;
@@ -50,9 +50,12 @@ public final class KeyRows {
         Bytes page(AdminRequest request) throws InterruptedException;
     }
 
-    /** Rests when others have their turn. */
+    /**
+     * Reads one page exclusively, then throttles. The pause comes after the permit is released, so that other clients
+     * can read meanwhile.
+     */
     private AdminReply paced(AdminRequest request, Work work) throws InterruptedException {
-        if (!turn.tryAcquire(TURN_SECONDS_MAX, TimeUnit.SECONDS)) { // whoever waits keeps a thread from other operators
+        if (!turn.tryAcquire(TURN_SECONDS_MAX, TimeUnit.SECONDS)) { // each waiter occupies an operator thread
             throw new Refusal(ExitCode.UNREACHABLE, "BUSY", "Others are copying keys of this node.", "Try again.");
         }
         Pace pace;
@@ -71,7 +74,7 @@ public final class KeyRows {
         long asked = KeyRoutes.number(request, "revision", 0);
         long limit = Math.min(PAGE_ROWS_MAX, KeyRoutes.number(request, "limit", PAGE_ROWS_MAX));
         long compacted = store.status().compactRevision();
-        if (limit < 1) { // which means all of them to the store, and here that only the revisions are wanted
+        if (limit < 1) { // means unlimited to the store, but here requests only the revisions
             long revision = Steps.done(store.checkLinearizable(), "the revision was not read");
             return new KeyPage.Writer().end(revision, compacted, 0, false);
         }
@@ -98,9 +101,9 @@ public final class KeyRows {
                 "the keys were not read");
     }
 
-    /** Nothing would come of waiting for it, and others wait for their turn. */
+    /** Rejects a future revision. Waiting for it would be pointless and would block other readers. */
     private void requireReached(long revision) throws InterruptedException {
-        if (revision > store.revision()) { // here; what the cluster has may be on its way
+        if (revision > store.revision()) { // this member may just be lagging
             long newest = Steps.done(store.checkLinearizable(), "the revision was not read");
             if (revision > newest) {
                 throw new Refusal(
@@ -112,7 +115,7 @@ public final class KeyRows {
         }
     }
 
-    /** From one revision up to another, which this member has applied: both come from a page of rows. */
+    /** Reads a page of changes between two revisions. Both come from pages of rows, so this member has applied them. */
     private Bytes changes(AdminRequest request) throws InterruptedException {
         long from = KeyRoutes.number(request, "from", 1);
         requireReached(from);
@@ -122,7 +125,7 @@ public final class KeyRows {
         try {
             stream.create(WatchRequest.of(KeyRoutes.keys(request), from));
             long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(WAIT_SECONDS_MAX);
-            do { // it is answered once there is nothing more of the past
+            do { // progress is reported once the watch has caught up
                 stream.requestProgress();
             } while (!page.awaitEnd(LOOK_MILLIS) && System.nanoTime() < end);
         } finally {

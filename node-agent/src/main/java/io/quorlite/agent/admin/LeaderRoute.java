@@ -11,7 +11,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
 /**
- * Has the leader handle what only it can do: here where this node leads, else over the leader's admin API. Thread-safe.
+ * Runs leader-only admin operations: locally if this node is the leader, otherwise by forwarding to the leader's admin
+ * API. Thread-safe.
  */
 final class LeaderRoute {
     private static final Duration LEADER_WAIT = Duration.ofSeconds(5);
@@ -35,7 +36,8 @@ final class LeaderRoute {
                     ReplicationStatus status = awaitLeader();
                     return status.isLeader() ? handler.handle(request) : forward(request, status);
                 } catch (Refusal e) {
-                    // Nothing was done, as there was nobody to do it: only the node that was asked first tries again.
+                    // Without a leader nothing was done, so a retry is safe. Only the node that first received the
+                    // request retries.
                     boolean again = e.exitCode() == ExitCode.NO_LEADER
                             && request.forwardedFor().isEmpty()
                             && System.nanoTime() < deadlineNanos;
@@ -67,7 +69,10 @@ final class LeaderRoute {
         }
     }
 
-    /** Passes the request on, once: two nodes that take each other for the leader must not play with it. */
+    /**
+     * Forwards a request at most once, so that it cannot loop between two nodes that each consider the other the
+     * leader.
+     */
     private AdminReply forward(AdminRequest request, ReplicationStatus status) {
         if (!request.forwardedFor().isEmpty()) {
             throw new Refusal(
@@ -92,7 +97,10 @@ final class LeaderRoute {
         return AdminReply.json(reply.status(), reply.body());
     }
 
-    /** For what this leader cannot do to itself: another one leads first, and does it. */
+    /**
+     * Transfers leadership and forwards the request to the new leader. For operations that a leader cannot apply to
+     * itself.
+     */
     AdminReply afterAnotherOne(AdminRequest request) throws InterruptedException {
         return handOn(request, transferLeadership(0));
     }

@@ -10,11 +10,11 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The node whose admin API this is.
+ * The node that this admin API serves.
  *
- * @param tls to call other members with this node's certificate; null for a node in plain text
- * @param certificateEnd when its certificate ends
- * @param stop ends the process in order, some time after it was called
+ * @param tls the context for calling other members with this node's certificate; null for a plaintext node
+ * @param certificateEnd supplies the expiry time of the node's certificate
+ * @param stop starts an asynchronous graceful shutdown of the process
  */
 public record LocalNode(
         String name,
@@ -26,7 +26,9 @@ public record LocalNode(
         @Nullable SSLContext tls,
         Supplier<@Nullable Instant> certificateEnd,
         Runnable stop) {
-    /** To call another member; empty where it has not said where, or this node is one in plain text. */
+    /**
+     * Returns a client for another member's admin API, or empty if its address is unknown or this is a plaintext node.
+     */
     Optional<AdminClient> client(long memberId) {
         SSLContext identity = tls;
         if (identity == null) {

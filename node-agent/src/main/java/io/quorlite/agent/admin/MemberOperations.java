@@ -20,11 +20,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What operators do to members, on the leader: each is refused where it would endanger the quorum, with the safe way
- * named. Blocks.
+ * The admin operations on members, which run on the leader. An operation that would endanger the quorum is refused, and
+ * the error names a safe alternative. The methods block.
  */
 final class MemberOperations {
-    /** A removal whose answer was lost shows here by then. */
+    /** How long to wait for a removal to become visible locally after its response was lost. */
     private static final Duration LOST_ANSWER = Duration.ofSeconds(5);
 
     private final LocalNode node;
@@ -43,7 +43,11 @@ final class MemberOperations {
         this.leader = leader;
     }
 
-    /** @param role voter, standby or spare; auto for whatever the plan wants */
+    /**
+     * A request to set a member's role.
+     *
+     * @param role {@code voter}, {@code standby} or {@code spare}, or {@code auto} to let the role planner decide
+     */
     record RoleWish(String role) {}
 
     record LeaderWish(@Nullable String to) {}
@@ -52,7 +56,10 @@ final class MemberOperations {
 
     // ---- removal
 
-    /** Where {@code removal} is another node's to do: that may be the one that goes, and takes its answer with it. */
+    /**
+     * Wraps {@code removal} to tolerate a lost response. The node that handles a forwarded removal may be the one that
+     * is removed, and may stop before it responds.
+     */
     Routes.Handler withLostAnswers(Routes.Handler removal) {
         return request -> {
             Optional<Member> target = find(request.parameter("id"));
@@ -78,7 +85,7 @@ final class MemberOperations {
         }
         Optional<Member> former = former(request.parameter("id"));
         if (former.isPresent()) {
-            return result(former.get(), "removed"); // asked again, as an answer was lost say
+            return result(former.get(), "removed"); // a retry, for example after a lost response
         }
         Member target = member(request.parameter("id"));
         guard.require(QuorumGuard.Action.REMOVE, target, request.flag("force"));
@@ -90,19 +97,20 @@ final class MemberOperations {
             Steps.done(node.members().remove(target.id()), "removing " + target.name());
         } catch (Refusal e) {
             if (e.code().equals(DatastoreException.Kind.MEMBERSHIP.name()) && !request.flag("force")) {
-                guard.require(QuorumGuard.Action.REMOVE, target, false); // says it better, where a voter went meanwhile
+                // gives a clearer error if a voter has failed meanwhile
+                guard.require(QuorumGuard.Action.REMOVE, target, false);
             }
             throw e;
         }
         return result(target, "removed");
     }
 
-    /** By name or id, one that was let in and has not come into the group yet. */
+    /** Finds, by name or ID, a node that has been admitted but has not joined the Raft group yet. */
     private Optional<Joining> joiningOnly(String text) {
         return find(text).isPresent() ? Optional.empty() : newcomers.find(text);
     }
 
-    /** Returns when it is forgotten and the token has its use back. */
+    /** Cancels a pending join. Returns after the join's record is deleted and its use of the token is refunded. */
     private Object takeBack(Joining joining) throws Exception {
         newcomers.giveUp(joining.id());
         Steps.await("its join to be taken back", () -> !newcomers.isJoining(joining.id()));
@@ -161,8 +169,8 @@ final class MemberOperations {
     }
 
     /**
-     * Whether the cluster goes on when this member stops for a while. Nobody can be kept from stopping one, but told
-     * before.
+     * Checks whether the cluster stays available if the member stops temporarily. The check is advisory, because a stop
+     * cannot be prevented.
      */
     Object mayStop(AdminRequest request) throws Exception {
         Member target = member(request.parameter("id"));
@@ -206,9 +214,9 @@ final class MemberOperations {
         return moved;
     }
 
-    // ---- what all need
+    // ---- helpers
 
-    /** By name, or by id. */
+    /** Finds a current member by name or ID. */
     private Optional<Member> find(String text) {
         return named(store.members(), text);
     }
@@ -220,7 +228,7 @@ final class MemberOperations {
                 .findFirst();
     }
 
-    /** Who was removed, by name or id, where nobody has that name now. */
+    /** Finds a removed member by name or ID, unless a current member matches too. */
     private Optional<Member> former(String text) {
         return find(text).isPresent() ? Optional.empty() : named(node.members().former(), text);
     }

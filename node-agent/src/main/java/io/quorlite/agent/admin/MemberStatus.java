@@ -4,13 +4,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member as the asked node sees it. What it cannot know is null.
+ * A member's status as the responding node sees it. Unknown values are null.
  *
- * @param role voter, standby, spare, or joining for one that has not had its first role
- * @param state healthy, degraded, down, or unknown
- * @param downMillis since when nothing was heard of it
- * @param lagEntries how many committed entries it has not applied, or has not got where it does not answer
- * @param message one sentence for a person
+ * @param role {@code voter}, {@code standby} or {@code spare}, or {@code joining} until the first role is assigned
+ * @param state {@code healthy}, {@code degraded}, {@code down} or {@code unknown}
+ * @param downMillis the time since the leader last heard from a member that is down
+ * @param lagEntries the number of committed entries that the member has not applied or, if it does not respond, not
+ *     received
+ * @param message a one-sentence description for operators
  */
 public record MemberStatus(
         String id,
@@ -34,7 +35,10 @@ public record MemberStatus(
         @Nullable Boolean draining,
         @Nullable Boolean copying,
         String message) {
-    /** The same with what it has told of its program, where it cannot be asked. */
+    /**
+     * Returns a copy that uses {@code told}, the version that the member last recorded, if its current version is
+     * unknown.
+     */
     MemberStatus orVersion(@Nullable String told) {
         return new MemberStatus(
                 id,

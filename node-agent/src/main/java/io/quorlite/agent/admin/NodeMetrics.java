@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
-/** What a node knows of itself that etcd has no metrics for, under names of its own. */
+/** Renders the {@code quorlite_*} metrics, which have no equivalent in etcd. */
 final class NodeMetrics {
     private NodeMetrics() {}
 
@@ -91,7 +91,7 @@ final class NodeMetrics {
         }
     }
 
-    /** Nothing where there are none. */
+    /** Adds the metrics of the SQL databases, if there are any. */
     private static void databases(MetricsText text, List<DatabaseStatus> databases, long rebuilds) {
         if (databases.isEmpty()) {
             return;
@@ -112,7 +112,7 @@ final class NodeMetrics {
         databases.forEach(one -> roomless.add(one.lacksRoom(), "database", one.name()));
     }
 
-    /** Nothing where there is none. */
+    /** Adds the SQL quota metrics, if a quota is set. */
     private static void sqlQuota(MetricsText text, Databases databases) {
         if (databases.quotaBytes() > 0) {
             text.gauge("quorlite_sql_files_bytes", "What the files of all SQL databases take, of their quota.")
@@ -122,7 +122,7 @@ final class NodeMetrics {
         }
     }
 
-    /** The same on all members: any of them may be the one that is asked. */
+    /** Adds the backup metrics. They are the same on all members, so any member can be scraped. */
     private static void backups(MetricsText text, BackupStatus backup) {
         if (backup.lastSuccess() != null && backup.sizeBytes() != null) {
             text.gauge(
@@ -148,7 +148,7 @@ final class NodeMetrics {
                 .add(log.isHeld());
         List<MemberProgress> progress = node.members().progress();
         if (progress.isEmpty()) {
-            return; // a leader knows
+            return; // only the leader tracks progress
         }
         text.gauge("quorlite_copies_sending", "Members that are being sent the database; of the leader.")
                 .add(progress.stream().filter(MemberProgress::copying).count());
@@ -178,7 +178,7 @@ final class NodeMetrics {
                 .add(limits.watchBytesMax(), "of", "events");
     }
 
-    /** As commands take it. */
+    /** Returns a member's name, or its hex ID if it has none, as commands accept it. */
     private static String name(LocalNode node, long memberId) {
         return node.members().all().stream()
                 .filter(member -> member.id() == memberId && !member.name().isEmpty())

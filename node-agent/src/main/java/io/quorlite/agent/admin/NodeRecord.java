@@ -8,10 +8,10 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a member tells the others of itself, in a system record of its own.
+ * The system record in which a member publishes information about itself.
  *
- * @param admin host and port of its admin API; null where it has none on TCP
- * @param version of its program
+ * @param admin the host and port of its admin API, or null if that has no TCP port
+ * @param version the version of its binary
  */
 public record NodeRecord(String name, @Nullable String admin, String version) {
     public static final String PREFIX = "node/";

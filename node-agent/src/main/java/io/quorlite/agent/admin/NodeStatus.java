@@ -6,17 +6,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a node stands, as it knows itself; {@code GET /v1/node}.
+ * A node's own status; the response to {@code GET /v1/node}.
  *
- * @param part what Raft has it do: leader, follower, candidate, learner or stopped
- * @param ready whether a linearizable read succeeded a moment ago
- * @param certNotAfter when its certificate ends, RFC 3339; null where it has none
- * @param addresses where it serves what
- * @param progress how far the others are; of a leader only
- * @param disk what room it has; null from a version that does not say
- * @param databases its SQL databases; null where there are none
- * @param sqlRoom what these may take; null where they have no quota
- * @param indexMemory the heap that its key index takes; null from a release before 0.3
+ * @param part the Raft role: leader, follower, candidate, learner or stopped
+ * @param ready whether a linearizable read has just succeeded
+ * @param certNotAfter the expiry time of the node's certificate in RFC 3339, or null if it has none
+ * @param addresses the addresses that the node serves on
+ * @param progress the replication progress of the other members; empty except on the leader
+ * @param disk the node's disk space; null from a version that does not report it
+ * @param databases the node's SQL databases, or null if there are none
+ * @param sqlRoom the SQL quota and its usage, or null if there is no quota
+ * @param indexMemory the heap usage of the key index; null from a release before 0.3
  */
 public record NodeStatus(
         String apiVersion,
@@ -48,7 +48,7 @@ public record NodeStatus(
         @Nullable IndexMemory indexMemory) {
     static final String KIND = "NodeStatus";
 
-    /** Without what room its disk has, and SQL databases. */
+    /** Creates a status without information on disk space, SQL databases or the key index. */
     public NodeStatus(
             String apiVersion,
             String kind,
@@ -107,7 +107,11 @@ public record NodeStatus(
         return databases == null ? List.of() : databases;
     }
 
-    /** @param room enough, scarce, full or none */
+    /**
+     * The free space on a node's disk.
+     *
+     * @param room the free-space level: {@code enough}, {@code scarce}, {@code full} or {@code none}
+     */
     public record Disk(String room, long freeBytes, long totalBytes) {
         boolean isScarce() {
             return room.equals("scarce");
@@ -118,11 +122,19 @@ public record NodeStatus(
         }
     }
 
-    /** @param admin null where there is no TCP port for it */
+    /**
+     * A node's addresses.
+     *
+     * @param admin null if the admin API has no TCP port
+     */
     public record Addresses(
             List<String> client, String peer, @Nullable String admin) {}
 
-    /** @param silentMillis since when nothing was heard of it; null for never in this term */
+    /**
+     * A member's replication progress as the leader sees it.
+     *
+     * @param silentMillis the time since the leader last heard from the member, or null if it has not in this term
+     */
     public record Progress(
             String id, long matchIndex, @Nullable Long silentMillis, boolean copying) {}
 

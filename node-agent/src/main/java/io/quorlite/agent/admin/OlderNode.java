@@ -4,16 +4,16 @@ import io.quorlite.agent.refusal.ExitCode;
 import io.quorlite.agent.refusal.Refusal;
 
 /**
- * In an upgrade a node may be asked for what only later versions know. It answers that there is no such path, which tells
- * nobody what to do. Pure.
+ * Explains errors from nodes of an older version. During an upgrade, such a node rejects a newer route as an unknown
+ * path, which does not tell the operator what to do. Does no I/O.
  */
 final class OlderNode {
     private OlderNode() {}
 
     /**
-     * What {@code told} means to whoever asked.
+     * Returns a version-skew error if {@code told} reports an unknown route, and otherwise {@code told}.
      *
-     * @param target that was asked for: a path that is known to this version
+     * @param target the requested path, which this version knows
      */
     static Refusal explained(Refusal told, String target, Endpoint endpoint) {
         String path = target.replaceFirst("\\?.*", "");

@@ -11,25 +11,30 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How long one connection is waited for: its next request must be here as a whole in time, however busily it sends; only of a file each
- * piece has that time. Stands between the handlers that put requests together and the one that answers them.
+ * Closes a connection whose next request does not arrive completely within the timeout, even if bytes keep arriving.
+ * For a file upload, the timeout applies to each chunk. This handler sits between the request aggregator and the
+ * request handler.
  */
 final class Patience extends ChannelDuplexHandler {
     private final Limits limits;
     private final @Nullable Strangers strangers;
-    private boolean known; // once it has shown who it is
-    private @Nullable Future<?> deadline; // while it owes a request
+    private boolean known; // whether the client has authenticated
+    private @Nullable Future<?> deadline; // set while a request is awaited
 
     /**
-     * Each from the connection, or the last answer, to the end of the next request.
+     * The timeouts, measured from the connect or the previous response to the end of the next request.
      *
-     * @param strangers also for the handshake
+     * @param strangers the timeout for unauthenticated clients, which includes the TLS handshake
      */
     record Limits(Duration strangers, Duration others) {
         static final Limits USUAL = new Limits(Duration.ofSeconds(10), Duration.ofSeconds(60));
     }
 
-    /** @param strangers of the port; null for a Unix socket, which has none */
+    /**
+     * Creates the handler.
+     *
+     * @param strangers the port's unauthenticated connections; null for a Unix socket, whose clients are all trusted
+     */
     Patience(Limits limits, @Nullable Strangers strangers) {
         this.limits = limits;
         this.strangers = strangers;

@@ -2,13 +2,16 @@ package io.quorlite.agent.admin;
 
 import java.util.function.Consumer;
 
-/** What refused callers leave in the log: so many lines a minute, each of them short; the others are counted. Thread-safe. */
+/**
+ * A rate-limited log of rejected admin requests. It writes a few truncated lines per minute and only counts the rest.
+ * Thread-safe.
+ */
 final class RefusalLog {
     static final int LINES_A_MINUTE = 10;
     private static final int REQUEST_LENGTH_MAX = 100;
 
     private final Consumer<String> log;
-    private int lines; // in this minute, as all below
+    private int lines; // both counters are per minute
     private long untold;
 
     RefusalLog(Consumer<String> log) {
@@ -26,7 +29,7 @@ final class RefusalLog {
         log.accept(brief + " from " + from + " refused: " + problem);
     }
 
-    /** To be called once a minute. */
+    /** Logs the number of suppressed lines and resets the counters. Must be called once a minute. */
     synchronized void minuteIsOver() {
         if (untold > 0) {
             log.accept(untold + " more requests were refused within the last minute");

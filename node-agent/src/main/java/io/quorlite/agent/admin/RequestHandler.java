@@ -30,9 +30,9 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Answers the requests of one connection, one after the other: nothing more is read while one is under way. */
+/** Serves the requests of one connection sequentially. Reading pauses while a request is in progress. */
 final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
-    /** Of a connection with TLS. */
+    /** The channel attribute with the certificate check. Set only on TLS connections. */
     static final AttributeKey<CallerCheck> CALLER_CHECK = AttributeKey.valueOf("admin-caller-check");
 
     private static final Logger LOG = LoggerFactory.getLogger(RequestHandler.class);
@@ -106,7 +106,10 @@ final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> 
                 forwardedFor);
     }
 
-    /** Looked at for each request: a certificate may have been revoked since the last. */
+    /**
+     * Identifies the connection's caller. Runs for every request, because the certificate may have been revoked since
+     * the previous one.
+     */
     static Caller caller(Channel channel) {
         CallerCheck check = channel.attr(CALLER_CHECK).get();
         SslHandler tls = channel.pipeline().get(SslHandler.class);

@@ -14,7 +14,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.LongConsumer;
 
-/** Has the running cluster take the data of a backup that a client sends. Whoever goes before the end has changed nothing. */
+/**
+ * Restores the running cluster from a backup that a client uploads. If the client disconnects before the restore is
+ * committed, nothing changes.
+ */
 public final class RestoreRoute {
     public static final String PATH = "/v1/restore";
     public static final String PLAN = PATH + "/plan";
@@ -29,8 +32,10 @@ public final class RestoreRoute {
     }
 
     /**
-     * @param staging on the node's disk; what a crash leaves there is cleaned at its start
-     * @param restored is told of the revision that a restored cluster goes on from
+     * Adds the restore routes.
+     *
+     * @param staging the local directory for the upload; leftovers of a crash are removed at startup
+     * @param restored called with the revision that the restored cluster continues from
      */
     public static void add(Routes routes, Datastore store, Path staging, LongConsumer restored) {
         RestoreRoute route = new RestoreRoute(store, restored);
@@ -39,7 +44,11 @@ public final class RestoreRoute {
                 .add("GET", PATH, Caller.Access.READ, request -> route.progress());
     }
 
-    /** @param revision that the cluster goes on from */
+    /**
+     * The result of a restore.
+     *
+     * @param revision the revision that the cluster continues from
+     */
     public record Restored(long revision) {}
 
     private Object plan(AdminRequest request) {

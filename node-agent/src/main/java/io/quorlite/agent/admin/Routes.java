@@ -9,22 +9,29 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Which request goes where, and who may make it. Filled before the server starts, not changed after. */
+/**
+ * The routing table of the admin API: the handler and required permission for each method and path. It is filled before
+ * the server starts and not modified afterwards.
+ */
 public final class Routes {
-    /** Answers a request on a thread that may block: with a value to be written as JSON, or with an {@link AdminReply}. */
+    /** A request handler that may block. It returns an {@link AdminReply} or a value to serialize as JSON. */
     @FunctionalInterface
     public interface Handler {
         Object handle(AdminRequest request) throws Exception;
     }
 
-    /** The same for a request that is a file. */
+    /** A handler, which may block, for a request whose body is an uploaded file. */
     @FunctionalInterface
     public interface FileHandler {
-        /** @param file is gone as soon as the client is */
+        /**
+         * Handles an upload.
+         *
+         * @param file the uploaded file, which is deleted when the client disconnects
+         */
         Object handle(AdminRequest request, Path file) throws Exception;
     }
 
-    /** Answers a request on the thread that serves all connections of its port, and so without blocking. */
+    /** A non-blocking request handler. It runs on the I/O thread that serves all connections of its port. */
     @FunctionalInterface
     public interface PromptHandler {
         CompletableFuture<AdminReply> handle(AdminRequest request);
@@ -32,11 +39,19 @@ public final class Routes {
 
     @FunctionalInterface
     interface Answer {
-        /** @throws java.util.concurrent.RejectedExecutionException if all threads are busy */
+        /**
+         * Dispatches the request to the route's handler.
+         *
+         * @throws java.util.concurrent.RejectedExecutionException if the handler pool and its queue are full
+         */
         CompletableFuture<AdminReply> to(AdminRequest request, HandlerThreads threads);
     }
 
-    /** @param uploads where the file goes that comes with each request; null where there is none */
+    /**
+     * One route.
+     *
+     * @param uploads the storage for uploaded files, or null if the route accepts none
+     */
     record Route(
             String method,
             String[] pattern,
@@ -59,20 +74,24 @@ public final class Routes {
         }
     }
 
-    /** A route with the values that the request has for its path's variables. */
+    /** A matched route and the values of its path variables. */
     record Match(Route route, Map<String, String> parameters) {}
 
     private final List<Route> routes = new ArrayList<>();
 
-    /** @param pattern a path whose variables are in braces */
+    /**
+     * Adds a route with a blocking handler.
+     *
+     * @param pattern a path with variables in braces
+     */
     public Routes add(String method, String pattern, Access access, Handler handler) {
         return add(method, pattern, access, blocking(access, handler), null);
     }
 
     /**
-     * The same for requests that are a file, of any length.
+     * Adds a route whose request body is a file of any size.
      *
-     * @param directory where the file is until the client's connection ends
+     * @param directory where the file is stored until the client's connection closes
      */
     public Routes addUpload(String method, String pattern, Access access, Path directory, FileHandler handler) {
         Uploads uploads = new Uploads(directory);
@@ -86,7 +105,7 @@ public final class Routes {
             threads.of(access).execute(() -> {
                 try {
                     reply.complete(AdminReply.of(handler.handle(request)));
-                } catch (Throwable e) { // also of a handler that lacks memory: its caller waits
+                } catch (Throwable e) { // including OutOfMemoryError: the client needs a response
                     reply.completeExceptionally(e);
                 }
             });
@@ -94,7 +113,7 @@ public final class Routes {
         };
     }
 
-    /** The same without a thread for each request under way. */
+    /** Adds a route with a non-blocking handler, which holds no thread while a request is pending. */
     public Routes addPrompt(String method, String pattern, Access access, PromptHandler handler) {
         return add(method, pattern, access, (request, threads) -> handler.handle(request), null);
     }
@@ -115,7 +134,7 @@ public final class Routes {
         return null;
     }
 
-    /** The methods that {@code path} has, for one that it does not have. */
+    /** Returns the comma-separated methods that {@code path} supports, for a 405 response. */
     String allowed(String path) {
         String[] parts = path.split("/");
         return String.join(

@@ -12,16 +12,17 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** The settings that are in force in a running node, and the way to others that needs no restart. Thread-safe. */
+/** The settings in effect in a running node, which can be reloaded without a restart. Thread-safe. */
 public final class RunningConfiguration {
     private final Supplier<Configuration> again;
     private final Map<Key, Consumer<Configuration>> hot;
     private final EnumMap<Key, Setting> inForce = new EnumMap<>(Key.class);
 
     /**
-     * @param again reads the settings as at the start, from files that may have changed since; refuses what could not
-     * be started
-     * @param hot the settings that can be changed while the node runs, each with what puts it in force
+     * Creates the holder.
+     *
+     * @param again rereads the configuration as at startup, and throws if it is invalid
+     * @param hot the reloadable settings, each with the action that applies it
      */
     public RunningConfiguration(
             Configuration started, Supplier<Configuration> again, Map<Key, Consumer<Configuration>> hot) {
@@ -32,25 +33,25 @@ public final class RunningConfiguration {
         }
     }
 
-    /** A setting that is another now in the files than in the running node, or was until this moment. */
+    /** A setting whose configured value differed from the running node's at the time of the reload. */
     public record Change(String key, String value, String origin, State state) {}
 
-    /** What became of a change. */
+    /** The outcome of a changed setting. */
     public enum State {
         APPLIED,
         NEEDS_RESTART
     }
 
-    /** What is in force, by key. */
+    /** Returns the settings in effect. */
     public synchronized Map<Key, Setting> settings() {
         return new EnumMap<>(inForce);
     }
 
     /**
-     * Reads the settings again and puts in force those that can be. The others are named again each time, until a
-     * restart.
+     * Rereads the configuration and applies the reloadable settings. Other changed settings are reported on every
+     * reload until the node restarts.
      *
-     * @throws Refusal where they cannot be used; those before the first that cannot are in force then
+     * @throws Refusal if a setting is invalid; settings that were applied before it stay in effect
      */
     public synchronized List<Change> reload() {
         Configuration next = again.get();

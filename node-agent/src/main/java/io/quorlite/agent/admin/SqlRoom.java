@@ -8,15 +8,15 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * What SQL databases may take on a node, where there is a quota.
+ * The quota of a node's SQL databases and its usage.
  *
- * @param usedBytes what the files of all take
+ * @param usedBytes the total size of the database files
  */
 public record SqlRoom(long usedBytes, long quotaBytes) {
-    /** From this part of it on operators are warned. */
+    /** The fraction of the quota at which operators are warned. */
     private static final double NEARLY = 0.9;
 
-    /** {@code warnings}, and one where the room comes to an end, or depends on who leads. */
+    /** Returns {@code warnings}, plus warnings if the quota is nearly used up or differs between members. */
     static List<Warning> warned(List<Warning> warnings, NodeStatus leader, Collection<NodeStatus> members) {
         List<Warning> all = new ArrayList<>(warnings);
         SqlRoom room = leader.sqlRoom();

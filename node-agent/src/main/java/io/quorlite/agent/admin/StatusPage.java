@@ -12,19 +12,19 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The read-only page at {@code /ui}: some files, which ask {@code /v1/status} and {@code /v1/activity} and show them. They say nothing of
- * the cluster themselves.
+ * The read-only status page at {@code /ui}. It consists of static files that poll {@code /v1/status} and
+ * {@code /v1/activity}; the files contain no cluster data.
  */
 public final class StatusPage {
     public static final String PATH = "/ui";
     public static final String STATUS = "/v1/status";
     public static final String ACTIVITY = "/v1/activity";
 
-    /** Nothing is loaded from elsewhere, and nobody shows the page as a part of another one. */
+    /** The Content-Security-Policy, which forbids external resources and framing. */
     public static final String SECURITY_POLICY = "default-src 'none'; script-src 'self'; style-src 'self';"
             + " img-src 'self'; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
-    /** By path; beside this class they have the same names. */
+    /** The content type of each path. The files are class path resources with the same names. */
     private static final Map<String, String> TYPES = Map.of(
             PATH,
             "text/html; charset=utf-8",
@@ -39,7 +39,7 @@ public final class StatusPage {
 
     private StatusPage() {}
 
-    /** A file of the page. */
+    /** One static file of the page. */
     public record Part(String contentType, String text) {}
 
     public static void add(Routes routes, ActivityLog activity) {
@@ -63,7 +63,7 @@ public final class StatusPage {
         return new AdminReply(200, part.contentType(), part.text());
     }
 
-    /** The file of the page that has this path; empty if none has. */
+    /** Returns the page's file for a path, or empty if there is none. */
     public static Optional<Part> part(String path) throws IOException {
         String type = TYPES.get(path);
         if (type == null) {

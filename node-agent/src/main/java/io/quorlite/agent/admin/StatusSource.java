@@ -37,12 +37,14 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Collects how this node and the others stand: each is asked over its admin API, all at the same time. Thread-safe. */
+/**
+ * Collects the status of this node and, by querying their admin APIs in parallel, of the other members. Thread-safe.
+ */
 public final class StatusSource implements AutoCloseable {
     private static final Duration MEMBER_TIMEOUT = Duration.ofMillis(1_500);
     /**
-     * For all steps of a call together. Looking up a name takes long where no name server answers, and cannot be cut
-     * short.
+     * The overall timeout for querying one member. It is needed because a DNS lookup can hang and cannot be
+     * interrupted.
      */
     private static final Duration PATIENCE = Duration.ofSeconds(4);
 
@@ -60,7 +62,7 @@ public final class StatusSource implements AutoCloseable {
         this.node = node;
     }
 
-    /** This node, as it knows itself. Blocks for half a second at most. */
+    /** Returns this node's own status. Blocks for at most 500 ms. */
     public NodeStatus local() {
         DatastoreStatus status = node.store().status();
         ReplicationStatus replication = status.replication();
@@ -95,7 +97,7 @@ public final class StatusSource implements AutoCloseable {
                 node.store().indexMemory());
     }
 
-    /** Null for none: then nothing is said of them. */
+    /** Returns the statuses of the SQL databases, or null if there are none, which omits the field. */
     private @Nullable List<DatabaseStatus> databases() {
         List<DatabaseStatus> databases = node.store().databases().status();
         return databases.isEmpty() ? null : databases;
@@ -135,7 +137,7 @@ public final class StatusSource implements AutoCloseable {
         return all;
     }
 
-    /** The whole cluster. Blocks until all members have answered, or have not within their time. */
+    /** Returns the cluster's status. Blocks until every member has responded or timed out. */
     public ClusterStatus cluster() {
         NodeStatus local = local();
         AttributeRecords attributes = new AttributeRecords(node.records());
@@ -166,7 +168,10 @@ public final class StatusSource implements AutoCloseable {
                 .at(version.current(), id -> version.of(Long.parseUnsignedLong(id, 16)));
     }
 
-    /** Whoever has said so of itself; an alarm that was raised may be about members that differ, and nobody knows who is right. */
+    /**
+     * Returns the members that have reported their own data as corrupt. Returns none while a CORRUPT alarm is raised
+     * for the cluster, because members may then have diverged without it being known which is right.
+     */
     private Set<Long> damaged() {
         Alarms alarms = node.store().alarms();
         return alarms.isRaised(Alarm.Type.CORRUPT)
@@ -188,8 +193,8 @@ public final class StatusSource implements AutoCloseable {
     }
 
     /**
-     * One without an admin API can still be seen to run: somebody listens where its peers reach it. A leader hears of
-     * it anyway.
+     * Checks whether a member without an admin API is running, by connecting to its peer address. The leader skips
+     * this, because it knows from replication.
      */
     private CompletableFuture<ClusterSummary.Answer> knock(Member member, NodeStatus local) {
         if (local.leads()) {

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 
-/** Waits for steps of the cluster in bounded time, and puts what goes wrong into words. */
+/** Waits for cluster operations with a timeout, and converts failures to errors for operators. */
 final class Steps {
     private static final Duration CHANGE = Duration.ofSeconds(30);
     private static final long LOOK_MILLIS = 50;

@@ -1,8 +1,8 @@
 package io.quorlite.agent.admin;
 
 /**
- * What speaks against stopping a member now; {@code GET /v1/members/{id}/stop}.
+ * The result of checking whether a member can be stopped safely; the response to {@code GET /v1/members/{id}/stop}.
  *
- * @param objection of the guard of the quorum, in a sentence for a person; empty for none
+ * @param objection the quorum guard's objection as a sentence for operators, or empty if there is none
  */
 public record StopCheck(String objection) {}

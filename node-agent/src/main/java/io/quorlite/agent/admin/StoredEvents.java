@@ -12,11 +12,14 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Where API servers store events, and which of them a clean-up takes. Pure. */
+/**
+ * Determines the key ranges in which Kubernetes API servers store events, and selects the events that a cleanup
+ * deletes. Does no I/O.
+ */
 final class StoredEvents {
     static final String DEFAULT_PREFIX = "/registry";
 
-    /** By group and without one, in the order of their keys. */
+    /** The key prefixes of events, with and without the API group, in key order. */
     private static final List<String> RESOURCES = List.of("/events.events.k8s.io/", "/events/");
 
     private static final Pattern NAMESPACE = Pattern.compile("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?");
@@ -24,13 +27,13 @@ final class StoredEvents {
     private StoredEvents() {}
 
     /**
-     * One as it was found.
+     * A listed event.
      *
-     * @param lease that ends it, 0 for none
-     * @param bytes of key and value
+     * @param lease the ID of the lease that the event is attached to, or 0
+     * @param bytes the size of its key and value
      */
     record Found(Bytes key, long modRevision, long lease, long bytes) {
-        /** The last but one part of its key. */
+        /** Returns the namespace, which is the second-to-last segment of the key. */
         String namespace() {
             String[] parts = text(key).split("/");
             return parts.length < 2 ? "" : parts[parts.length - 2];
@@ -38,9 +41,9 @@ final class StoredEvents {
     }
 
     /**
-     * The ranges of keys that are left to look at, in order.
+     * Returns the key ranges that remain to be scanned, in order.
      *
-     * @throws Refusal if {@code wish} might mean more than was meant
+     * @throws Refusal if the namespace or cursor is malformed, because it could match more keys than intended
      */
     static List<KeyRange> ranges(EventsWish wish) {
         String namespace = wish.namespace();
@@ -60,16 +63,16 @@ final class StoredEvents {
         return ranges;
     }
 
-    /** As an API server takes it: slashes around it make no difference. */
+    /** Normalizes the prefix as an API server does, ignoring leading and trailing slashes. */
     private static String prefix(@Nullable String given) {
         String bare = (given == null ? DEFAULT_PREFIX : given).replaceAll("^/+|/+$", "");
         return bare.isEmpty() ? "" : "/" + bare;
     }
 
     /**
-     * Those that go.
+     * Returns the events to delete.
      *
-     * @param secondsLeft of each lease, where the wish asks for it
+     * @param secondsLeft the remaining TTL of each lease, if the request filters by TTL
      */
     static List<Found> doomed(List<Found> found, EventsWish wish, Map<Long, Long> secondsLeft) {
         Long upTo = wish.upToRevision();
@@ -84,7 +87,7 @@ final class StoredEvents {
         return new String(key.unsafeArray(), StandardCharsets.UTF_8);
     }
 
-    /** A key in a form that no text changes. */
+    /** Encodes a key as a cursor in URL-safe Base64. */
     static String encode(Bytes key) {
         return Base64.getUrlEncoder().withoutPadding().encodeToString(key.unsafeArray());
     }

@@ -10,8 +10,8 @@ import java.util.Arrays;
 import java.util.regex.Pattern;
 
 /**
- * In which version of which type an API server stored an object, as the value itself tells: protobuf behind {@code k8s\0}, JSON,
- * or encrypted.
+ * The API version and kind of a stored Kubernetes object, read from its value. The value is protobuf with the prefix
+ * {@code k8s\0}, JSON, or encrypted.
  */
 record StoredForm(String apiVersion, String kind) {
     static final StoredForm OTHER = new StoredForm("", "");
@@ -19,15 +19,22 @@ record StoredForm(String apiVersion, String kind) {
     private static final byte[] PROTOBUF = {'k', '8', 's', 0};
     private static final byte[] ENCRYPTED = "k8s:enc:".getBytes(StandardCharsets.US_ASCII);
     private static final int PROVIDER_MAX = 64;
-    /** Kubernetes' own names. What else stands in their place is some client's text, for a terminal maybe, or a megabyte. */
+    /**
+     * The syntax of Kubernetes names. Anything else is untrusted client data, which may be huge or contain terminal
+     * escape sequences.
+     */
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9./_-]{0,400}");
 
-    /** For people; empty where no API server stored it. */
+    /** Returns the API version and kind for display, or an empty string if the value is not a Kubernetes object. */
     String text() {
         return (apiVersion + " " + kind).strip();
     }
 
-    /** @param value begins with the value, and may go on behind it */
+    /**
+     * Detects the API version and kind of a value.
+     *
+     * @param value an array whose first {@code length} bytes are the value
+     */
     static StoredForm of(byte[] value, int length) {
         if (startsWith(value, length, PROTOBUF)) {
             return protobuf(value, length);
@@ -42,7 +49,7 @@ record StoredForm(String apiVersion, String kind) {
         return length >= prefix.length && Arrays.equals(value, 0, prefix.length, prefix, 0, prefix.length);
     }
 
-    /** {@code k8s:enc:aescbc:v1:key1:…}: the first word behind the prefix. */
+    /** Returns the encryption provider, such as {@code aescbc} in {@code k8s:enc:aescbc:v1:key1:…}. */
     private static String provider(byte[] value, int length) {
         int end = ENCRYPTED.length;
         while (end < length && end < ENCRYPTED.length + PROVIDER_MAX && Character.isLetterOrDigit(value[end])) {
@@ -51,7 +58,10 @@ record StoredForm(String apiVersion, String kind) {
         return new String(value, ENCRYPTED.length, end - ENCRYPTED.length, StandardCharsets.US_ASCII);
     }
 
-    /** A message whose first field is another one, of two texts. Both lengths are small, and so one byte each. */
+    /**
+     * Parses the type metadata: the first field, a nested message with two strings. The lengths are short enough for
+     * one-byte varints.
+     */
     private static StoredForm protobuf(byte[] value, int length) {
         int at = PROTOBUF.length;
         if (at + 2 > length || value[at] != 0x0a || value[at + 1] < 0) {

@@ -5,13 +5,13 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * The connections of a port whose callers have shown no certificate that counts: so many at most, and less than the port takes. The next
- * one has the place of the one that has been silent longest, so that whoever has a certificate always comes to show it. Of the port's
- * event loop alone.
+ * Limits a port's unauthenticated connections to less than its total connection limit. At the limit, a new connection
+ * evicts the one that has been idle longest, so a client with a certificate can always connect and present it. Confined
+ * to the port's event loop.
  */
 final class Strangers {
     private final int max;
-    /** Those that owe a request, the one that has for longest first. */
+    /** The connections that are waiting for a request, longest idle first. */
     private final Set<Channel> silent = new LinkedHashSet<>();
 
     private int open;
@@ -30,7 +30,7 @@ final class Strangers {
         }
     }
 
-    /** Its request is being handled, which is not to be broken off. */
+    /** Marks a connection as busy with a request, which protects it from eviction. */
     void asked(Channel channel) {
         silent.remove(channel);
     }
@@ -39,7 +39,7 @@ final class Strangers {
         silent.add(channel);
     }
 
-    /** Gone, or not a stranger any more. */
+    /** Stops tracking a connection because it has closed or authenticated. */
     void left(Channel channel) {
         open--;
         silent.remove(channel);

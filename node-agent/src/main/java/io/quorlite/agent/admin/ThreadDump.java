@@ -6,7 +6,7 @@ import java.lang.management.MonitorInfo;
 import java.lang.management.ThreadInfo;
 import java.lang.management.ThreadMXBean;
 
-/** What each thread of this process does at the moment. */
+/** Renders a thread dump of this process. */
 final class ThreadDump {
     private ThreadDump() {}
 

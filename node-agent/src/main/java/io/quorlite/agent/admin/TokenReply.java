@@ -2,5 +2,5 @@ package io.quorlite.agent.admin;
 
 import java.util.List;
 
-/** A new token: the only place where its secret is shown. */
+/** The response with a new join token. This is the only time its secret is revealed. */
 public record TokenReply(String token, String id, List<String> endpoints, String expires, long ttlSeconds, int uses) {}

@@ -3,10 +3,10 @@ package io.quorlite.agent.admin;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is asked of a new token; {@code POST /v1/tokens}. Everything may be left out.
+ * A request for a join token; the body of {@code POST /v1/tokens}. All fields are optional.
  *
- * @param role voter, standby or spare; auto or null for what the cluster needs
- * @param name the only name that may be joined with it
+ * @param role {@code voter}, {@code standby} or {@code spare}; {@code auto} or null lets the cluster decide
+ * @param name the only node name that may join with the token
  */
 public record TokenWish(
         @Nullable Long ttlSeconds,

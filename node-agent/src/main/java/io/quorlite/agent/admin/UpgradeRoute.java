@@ -10,7 +10,10 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Ends an upgrade for good: the cluster begins to use what only this version understands. Blocks. Thread-safe. */
+/**
+ * Finalizes an upgrade irreversibly, which lets the cluster use features that only this version supports. Blocking and
+ * thread-safe.
+ */
 public final class UpgradeRoute {
     public static final String PATH = "/v1/upgrade/finalize";
 
@@ -23,10 +26,10 @@ public final class UpgradeRoute {
     }
 
     /**
-     * What has become of it.
+     * The result of finalizing an upgrade.
      *
-     * @param clusterVersion what all members understand now
-     * @param changed whether that is something new
+     * @param clusterVersion the cluster version afterwards
+     * @param changed whether this request raised the version
      */
     public record Finalized(String clusterVersion, boolean changed) {}
 

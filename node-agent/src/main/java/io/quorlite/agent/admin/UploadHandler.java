@@ -26,21 +26,26 @@ import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes to a file what a client sends to a route for files, as fast as the disk takes it. What goes on from here is a request whose body
- * is the file's name. Stands before the handler that puts other requests together in memory; its connection's thread alone uses it.
+ * Streams the body of an upload request to a file, with backpressure from the disk. It then passes on a request whose
+ * body is the file's name. The handler precedes the in-memory aggregator for other requests, and is confined to the
+ * connection's event loop.
  */
 final class UploadHandler extends ChannelInboundHandlerAdapter {
-    /** Goes through the pipeline with each piece. */
+    /** The pipeline event that is fired for each chunk, to reset the request timeout. */
     static final Object MORE_CAME = new Object();
 
     private final Routes routes;
     private final HandlerThreads threads;
     private final List<HttpContent> waiting = new ArrayList<>();
-    private @Nullable Uploading uploading; // until the connection ends
+    private @Nullable Uploading uploading; // set until the connection closes
     private boolean writing;
-    private boolean discarding; // what comes behind a request with which the connection ends
+    private boolean discarding; // whether to drop input after the connection's last request
 
-    /** @param access by whose threads it is written */
+    /**
+     * An upload in progress.
+     *
+     * @param access selects the thread pool that writes the file
+     */
     private record Uploading(HttpRequest head, Caller.Access access, Uploads.Upload upload) {}
 
     UploadHandler(Routes routes, HandlerThreads threads) {
@@ -68,7 +73,10 @@ final class UploadHandler extends ChannelInboundHandlerAdapter {
         ctx.fireChannelRead(message);
     }
 
-    /** Whether the request is one with a file; then nobody else is to see it yet. */
+    /**
+     * Starts an upload if the request is for an upload route. Returns true if so, and the request must then not be
+     * passed on.
+     */
     private boolean begin(ChannelHandlerContext ctx, HttpRequest head) {
         Routes.Match match = routes.find(head.method().name(), new QueryStringDecoder(head.uri()).path());
         Uploads uploads = match == null ? null : match.route().uploads();
@@ -79,7 +87,7 @@ final class UploadHandler extends ChannelInboundHandlerAdapter {
         if (ForeignPage.wantsChange(head.method().name(), head.headers())
                 || !RequestHandler.caller(ctx.channel()).may(access)) {
             discarding = true;
-            ctx.fireChannelRead(withBody(head, "")); // whoever answers requests refuses this one, and says why
+            ctx.fireChannelRead(withBody(head, "")); // RequestHandler rejects it with the proper error
             return true;
         }
         try {
@@ -157,7 +165,7 @@ final class UploadHandler extends ChannelInboundHandlerAdapter {
         ByteBuf content = Unpooled.copiedBuffer(body, StandardCharsets.US_ASCII);
         FullHttpRequest whole = new DefaultFullHttpRequest(head.protocolVersion(), head.method(), head.uri(), content);
         whole.headers().set(head.headers()).remove(HttpHeaderNames.EXPECT);
-        whole.headers().set(HttpHeaderNames.CONNECTION, "close"); // the file ends with the connection
+        whole.headers().set(HttpHeaderNames.CONNECTION, "close"); // closing the connection deletes the file
         return whole;
     }
 

@@ -14,19 +14,23 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Files that clients send, one at a time. Each is gone with its connection. Thread-safe. */
+/** Stores uploaded files, one at a time. Each file is deleted when its connection closes. Thread-safe. */
 final class Uploads {
     private static final Logger LOG = LoggerFactory.getLogger(Uploads.class);
 
     private final Path directory;
     private final AtomicBoolean taken = new AtomicBoolean();
 
-    /** @param directory on the node's disk; what a crash leaves there is cleaned at its start */
+    /**
+     * Creates the storage.
+     *
+     * @param directory a local directory; leftovers of a crash are removed at startup
+     */
     Uploads(Path directory) {
         this.directory = directory;
     }
 
-    /** One that is being sent, or was. */
+    /** An upload that is in progress or complete. */
     final class Upload {
         private final Path file;
         private final FileChannel channel;
@@ -42,12 +46,12 @@ final class Uploads {
             return channel;
         }
 
-        /** What {@link #fileOf} takes. */
+        /** Returns the file's name, which {@link #fileOf} expects as the request body. */
         String name() {
             return String.valueOf(file.getFileName());
         }
 
-        /** The client is gone, and with it what it sent. */
+        /** Deletes the file after the client has disconnected. Idempotent. */
         synchronized void end() {
             if (ended) {
                 return;
@@ -64,10 +68,10 @@ final class Uploads {
     }
 
     /**
-     * Makes the file for {@code bytes} to come.
+     * Creates the file for an upload of {@code bytes} bytes.
      *
-     * @throws Refusal if there is one already
-     * @throws io.quorlite.sqlite.NoRoomException if the disk has too little room
+     * @throws Refusal if another upload exists or the length is unknown
+     * @throws io.quorlite.sqlite.NoRoomException if there is not enough free disk space
      */
     Upload begin(long bytes) throws IOException {
         if (bytes <= 0) {
@@ -89,7 +93,7 @@ final class Uploads {
         }
     }
 
-    /** The file that came with a request, whose body names it. */
+    /** Returns the uploaded file that the request's body names. */
     Path fileOf(AdminRequest request) {
         String name = request.body();
         if (!name.matches("upload-[0-9a-f-]{36}")) {

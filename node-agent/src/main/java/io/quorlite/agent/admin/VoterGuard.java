@@ -10,14 +10,14 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Stands before every command that takes a voter away, by whatever means, on the leader: it has the members' one guard
- * say whether the quorum stands that. Blocks. Thread-safe.
+ * Checks on the leader that the quorum survives a command that removes, demotes, stops or revokes a voter. The decision
+ * is made by the quorum guard of {@code ClusterMembers}. Blocking and thread-safe.
  */
 final class VoterGuard {
-    /** Who answers nothing for so long is not there. */
+    /** The time after which a voter that does not respond counts as down. */
     private static final Duration PATIENCE = Duration.ofSeconds(4);
 
-    /** An answer says no longer than this that its sender is there, however long another one is waited for. */
+    /** How long a response proves that a voter is alive, even while other voters are still awaited. */
     private static final Duration FRESH = Duration.ofSeconds(1);
 
     private static final long LOOK_MILLIS = 50;
@@ -35,11 +35,11 @@ final class VoterGuard {
     }
 
     /**
-     * Only voters that answer after this was called count, for one may have been stopped just before. So it asks for a
-     * while before it refuses.
+     * Checks that the action is safe. Only voters that respond after this call starts count, because a voter may just
+     * have been stopped, so the method polls for a while before it refuses.
      *
-     * @param forced whether an operator takes the loss of the quorum into account; not that of the last voter
-     * @throws Refusal with the safe way
+     * @param forced whether the operator accepts losing the quorum; the last voter is protected regardless
+     * @throws Refusal if the action is unsafe; the message names a safe alternative
      */
     void require(QuorumGuard.Action action, Member target, boolean forced) throws InterruptedException {
         long asked = System.nanoTime();

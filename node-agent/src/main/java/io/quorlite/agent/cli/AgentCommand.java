@@ -11,7 +11,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** A command with the options that all have. */
+/** The base class of commands, which provides the global options. */
 @Command(mixinStandardHelpOptions = true, versionProvider = NodeAgent.Versions.class)
 abstract class AgentCommand implements Callable<Integer> {
     @Spec
@@ -29,15 +29,15 @@ abstract class AgentCommand implements Callable<Integer> {
         ExitCode exitCode = execute();
         out().flush();
         if (needsOutput()) {
-            boolean unused = isUnread(); // which is well; lost output is not
+            boolean unused = isUnread(); // a closed pipe is fine; other output errors throw
         }
         return exitCode.number();
     }
 
-    /** What the command is; refusals are thrown. */
+    /** Runs the command. Errors are reported by throwing. */
     abstract ExitCode execute() throws Exception;
 
-    /** Whether it has failed where its output is lost. */
+    /** Returns whether the command fails if its output cannot be written. */
     boolean needsOutput() {
         return true;
     }
@@ -51,9 +51,9 @@ abstract class AgentCommand implements Callable<Integer> {
     }
 
     /**
-     * Whether nobody reads the output any more, a pipe's other end being closed; known once something was written.
+     * Returns whether standard output is a pipe whose reader has closed it. This is detected only after a write.
      *
-     * @throws io.quorlite.agent.refusal.Refusal if it is lost for another reason, such as a full disk
+     * @throws io.quorlite.agent.refusal.Refusal if output failed for another reason, such as a full disk
      */
     final boolean isUnread() {
         if (!out().checkError() && !System.out.checkError()) {
@@ -63,7 +63,7 @@ abstract class AgentCommand implements Callable<Integer> {
         return true;
     }
 
-    /** The directory of the node that is meant. */
+    /** Returns the data directory of the node that the command addresses. */
     DataFolder folder() {
         if (global.dataDirectory != null) {
             return new DataFolder(global.dataDirectory);

@@ -5,7 +5,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 
-/** What other tools call some of the commands: it is understood, and the name here is told. Pure. */
+/**
+ * Translates the command names of other tools, such as {@code member list}, and tells the user the native name. Does no
+ * I/O.
+ */
 final class Aliases {
     private static final Map<List<String>, String> NAMES = Map.of(
             List.of("member", "list"), "members",
@@ -18,7 +21,11 @@ final class Aliases {
 
     private Aliases() {}
 
-    /** @param notice what to tell; empty where nothing was translated */
+    /**
+     * The translated arguments.
+     *
+     * @param notice the message for the user, or empty if nothing was translated
+     */
     record Translation(List<String> arguments, String notice) {}
 
     static Translation of(List<String> arguments) {

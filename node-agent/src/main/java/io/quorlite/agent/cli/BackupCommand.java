@@ -43,7 +43,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code backup}: the cluster's data as one file, and what such files are. */
+/** {@code backup}: creates, verifies, lists, prunes and schedules single-file backups of the cluster's data. */
 @Command(
         name = "backup",
         description = "Takes the cluster's data into one file, and says what such files are.",
@@ -136,7 +136,7 @@ final class BackupCommand extends GroupCommand {
             Path unfinished = BackupFile.unfinished(
                     passphrase == null ? target : target.resolveSibling(target.getFileName() + ".plain"));
             BackupFile.createPrivate(unfinished);
-            unfinished.toFile().deleteOnExit(); // where this is interrupted
+            unfinished.toFile().deleteOnExit(); // in case the command is interrupted
             try {
                 try (FileOutputStream out = new FileOutputStream(unfinished.toFile())) {
                     download(node, out, progress);
@@ -226,7 +226,7 @@ final class BackupCommand extends GroupCommand {
             try {
                 out.write(buffer, 0, length);
             } catch (IOException e) {
-                throw new UncheckedIOException(e); // the node is not to blame
+                throw new UncheckedIOException(e); // unchecked, so that it is not reported as the node's failure
             }
         }
     }
@@ -333,13 +333,13 @@ final class BackupCommand extends GroupCommand {
                     .collect(Collectors.joining(" or "));
         }
 
-        /** What can be typed here. */
+        /** Returns the name to display: the path if several directories may be listed, otherwise the file name. */
         private String name(Path file) {
             return directory == null ? file.toString() : String.valueOf(file.getFileName());
         }
     }
 
-    /** What may be backups there, by name. */
+    /** Returns the files in a directory that look like backups, sorted by name. */
     static List<Path> candidates(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
             throw new Refusal(ExitCode.USAGE, "NO_DIRECTORY", "There is no directory " + directory + ".", "");
@@ -361,7 +361,11 @@ final class BackupCommand extends GroupCommand {
         }
     }
 
-    /** @param file may be a pipe */
+    /**
+     * Reads a passphrase from the first line of a file.
+     *
+     * @param file a regular file or a pipe
+     */
     static Passphrase passphrase(Path file) {
         try {
             return Passphrase.in(file);
@@ -387,7 +391,7 @@ final class BackupCommand extends GroupCommand {
                 + databases(", WITHOUT ", backup.leftOut());
     }
 
-    /** By name, unless that gets long. */
+    /** Lists the databases by name, or gives their number if there are many. */
     private static String databases(String word, List<String> names) {
         if (names.isEmpty()) {
             return "";

@@ -3,10 +3,10 @@ package io.quorlite.agent.cli;
 import io.quorlite.agent.admin.BackupRoute;
 import java.util.Locale;
 
-/** What {@code backup create} makes. */
+/** The output formats of {@code backup create}. */
 enum BackupFormat {
     QUORLITE(BackupRoute.PATH, "quorlite-"),
-    /** For {@code etcdutl snapshot restore}. */
+    /** etcd's snapshot format, for {@code etcdutl snapshot restore}. */
     ETCD(BackupRoute.ETCD_PATH, "etcd-snapshot-");
 
     private final String route;
@@ -17,12 +17,12 @@ enum BackupFormat {
         this.prefix = prefix;
     }
 
-    /** Where a node makes one. */
+    /** Returns the admin API path that creates a backup in this format. */
     String route() {
         return route;
     }
 
-    /** How a file's name begins that is named by the time. */
+    /** Returns the prefix of the default, timestamped file name. */
     String prefix() {
         return prefix;
     }
@@ -31,7 +31,7 @@ enum BackupFormat {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** As it is shown in help. */
+    /** Returns the lower-case name that the help shows. */
     @Override
     public String toString() {
         return word();

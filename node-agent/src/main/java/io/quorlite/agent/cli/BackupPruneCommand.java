@@ -120,7 +120,7 @@ final class BackupPruneCommand extends AgentCommand {
         Path scheduled = BackupSettings.of(folder()).directory();
         return Files.isDirectory(scheduled)
                 ? BackupCommand.candidates(scheduled)
-                : List.of(); // it comes with the first one
+                : List.of(); // created with the first backup
     }
 
     /** Returns the backups that are older than {@link #keep} verified ones. */

@@ -18,7 +18,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code backup schedule}: the backups that the cluster makes by itself. */
+/** {@code backup schedule}: shows and sets the schedule of automatic backups. */
 @Command(
         name = "schedule",
         description = {
@@ -30,7 +30,7 @@ import picocli.CommandLine.Parameters;
 final class BackupScheduleCommand extends AgentCommand {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
-    /** Whether there are to be any. */
+    /** Whether automatic backups are enabled. */
     enum Switch {
         ON,
         OFF
@@ -62,7 +62,7 @@ final class BackupScheduleCommand extends AgentCommand {
         return ExitCode.OK;
     }
 
-    /** Null where there is only to be looked. */
+    /** Returns the requested change, or null if the schedule is only to be shown. */
     private @Nullable Change change() {
         if (state == null && every == null && keep == null) {
             return null;

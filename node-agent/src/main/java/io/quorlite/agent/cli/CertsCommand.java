@@ -16,7 +16,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code certs}: the cluster's certificates. They renew themselves; these are for looking and for emergencies. */
+/**
+ * {@code certs}: shows and manages the cluster's certificates. Renewal is automatic, so these commands are for
+ * inspection and emergencies.
+ */
 @Command(
         name = "certs",
         description = "Shows, renews and revokes certificates; they renew themselves in time.",
@@ -145,7 +148,11 @@ final class CertsCommand extends GroupCommand {
         @Option(names = "--force", description = "Also where the quorum may be lost by it.")
         boolean force;
 
-        /** @param member whether they are those of a member */
+        /**
+         * The response to a revocation.
+         *
+         * @param member whether the certificates belong to a current member
+         */
         record Revoked(String revoked, boolean member) {}
 
         @Override

@@ -17,8 +17,8 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
 /**
- * Who this command is to a node that is asked over TCP: the files of its options, or the operator's in the data
- * directory.
+ * Builds the TLS context with which a command calls a node over TCP. It uses the files given as options, or else the
+ * admin certificate in the data directory.
  */
 final class ClientCertificate {
     private static final char[] NO_PASSWORD = {};
@@ -30,7 +30,7 @@ final class ClientCertificate {
         return context(of.authority, of.certificate, of.key);
     }
 
-    /** In PEM form. */
+    /** The PEM files of the CA, the certificate and its key. */
     record Files(Path authority, Path certificate, Path key) {}
 
     static Files files(GlobalOptions options, DataFolder folder) {
@@ -40,7 +40,7 @@ final class ClientCertificate {
                 options.key == null ? folder.pki().resolve("admin.key") : options.key);
     }
 
-    /** As the node in the directory. */
+    /** Returns a TLS context with the certificate of the node in {@code folder}. */
     static SSLContext node(DataFolder folder) {
         Path pki = folder.pki();
         return context(pki.resolve("ca.crt"), pki.resolve("node.crt"), pki.resolve("node.key"));

@@ -24,7 +24,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** An SQL database of the cluster, reached through the node that a command is about: its socket, or its client port. */
+/**
+ * A JDBC connection to one of the cluster's SQL databases, through the Unix socket or client port of the node that a
+ * command addresses.
+ */
 record ClusterDatabase(java.sql.Connection connection) implements Database {
     /**
      * The default time to wait for the node. The driver's default of 5 seconds is too short here: {@code sql} runs at a low
@@ -35,16 +38,20 @@ record ClusterDatabase(java.sql.Connection connection) implements Database {
     /** The largest {@code connectTimeout} that the driver accepts. */
     private static final long CONNECT_SECONDS_MAX = 600;
 
-    /** So small a file has no more rows than a transaction has room for. */
+    /** The largest input file that is certain to fit into one transaction. */
     private static final long TRANSACTION_BYTES_MAX = 16 << 10;
 
-    /** @param create whether one that is not there is made */
+    /**
+     * Connects to a database.
+     *
+     * @param create whether to create the database if it does not exist
+     */
     static ClusterDatabase open(AgentCommand command, String name, boolean create) {
         try {
             return new ClusterDatabase(source(command, name, create).getConnection());
         } catch (SQLException e) {
             Refusal refusal = SqlRefusal.of(e);
-            if (create || !"3D000".equals(e.getSQLState())) { // no database can have that name
+            if (create || !"3D000".equals(e.getSQLState())) { // with create, 3D000 means that the name is invalid
                 throw refusal;
             }
             List<String> names = names(command);

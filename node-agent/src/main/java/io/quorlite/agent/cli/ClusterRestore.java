@@ -30,7 +30,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** {@code restore} where the cluster runs: all members take the backup's data, and go on. */
+/** {@code restore} for a running cluster: all members load the backup's data and continue to run. */
 final class ClusterRestore {
     private static final Duration LIMIT = Duration.ofHours(2);
     private static final Duration CALL = Duration.ofSeconds(30);
@@ -44,8 +44,10 @@ final class ClusterRestore {
     private final ProgressLines progress;
 
     /**
-     * @param named what was named as the backup
-     * @param file the same, or what it is without its encryption
+     * Creates the operation.
+     *
+     * @param named the backup's path as the user gave it, for messages
+     * @param file the file to upload: {@code named} itself or its decrypted copy
      */
     ClusterRestore(AgentCommand command, Path named, Path file) {
         this.command = command;
@@ -153,7 +155,10 @@ final class ClusterRestore {
         return count + (count == 1 ? " key" : " keys");
     }
 
-    /** Shows how far it is meanwhile, as the node's answer comes with the end. */
+    /**
+     * Uploads the backup and returns the node's response. Polls for progress meanwhile, because the node responds only
+     * at the end.
+     */
     private String send(RestoreOptions options) throws InterruptedException {
         AtomicLong sent = new AtomicLong();
         String path = RestoreRoute.PATH + RestoreRoute.query(options);
@@ -184,7 +189,7 @@ final class ClusterRestore {
                 underWay("distribute", "the nodes keep", all.sentBytes(), all.bytes());
             }
         } catch (Refusal e) {
-            progress.underWay("load", "the nodes load the backup", 0, 0); // and answer afterwards
+            progress.underWay("load", "the nodes load the backup", 0, 0); // the node may not respond while it loads
         }
     }
 
@@ -213,7 +218,7 @@ final class ClusterRestore {
             try {
                 return in.read(buffer);
             } catch (IOException e) {
-                throw new UncheckedIOException(e); // the node is not to blame
+                throw new UncheckedIOException(e); // unchecked, so that it is not reported as the node's failure
             }
         }
     }

@@ -1,6 +1,6 @@
 package io.quorlite.agent.cli;
 
-/** Colour on a terminal that has it; what it marks is always said in words, too. */
+/** ANSI colours for terminals that support them. Colour is never the only indication of anything. */
 record Colours(boolean on) {
     static final Colours OFF = new Colours(false);
 

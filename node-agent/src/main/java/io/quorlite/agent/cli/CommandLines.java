@@ -9,8 +9,8 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
- * Makes the parser of the command line: every option has a variable in the environment, and every failure a text and a
- * code.
+ * Builds and runs the picocli parser. Every option can also be set by an environment variable, and every failure is
+ * reported with a message and an exit code.
  */
 public final class CommandLines {
     private CommandLines() {}
@@ -20,7 +20,11 @@ public final class CommandLines {
         return execute(System.getenv(), parser -> {}, arguments);
     }
 
-    /** @param setUp is given the parser before it is used */
+    /**
+     * Runs a command with the given environment and returns its exit code.
+     *
+     * @param setUp customizes the parser before it runs
+     */
     static int execute(Map<String, String> environment, Consumer<CommandLine> setUp, String... arguments) {
         Aliases.Translation translated = Aliases.of(arguments);
         List<String> words = translated.arguments();
@@ -33,7 +37,7 @@ public final class CommandLines {
         return commandLine.execute(words.toArray(String[]::new));
     }
 
-    /** The parser that knows all commands. */
+    /** Creates a parser with all commands. */
     static CommandLine create(Map<String, String> environment) {
         return create(environment, "");
     }
@@ -48,7 +52,10 @@ public final class CommandLines {
         return commandLine;
     }
 
-    /** {@code NODE_AGENT_} and the option's longest name, for options that say nothing else. */
+    /**
+     * Returns an option's default from the environment variable named {@code NODE_AGENT_} plus the option's long name,
+     * or null if it is unset.
+     */
     private static @org.jspecify.annotations.Nullable String fromEnvironment(
             ArgSpec argument, Map<String, String> environment) {
         if (!(argument instanceof OptionSpec option) || !option.longestName().startsWith("--")) {

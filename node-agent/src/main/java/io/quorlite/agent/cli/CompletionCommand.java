@@ -10,7 +10,7 @@ import picocli.CommandLine.Parameters;
         name = "completion",
         description = "Prints what makes a shell complete this command: source <(node-agent completion bash)")
 final class CompletionCommand extends AgentCommand {
-    /** The first two read the same script: zsh through its bashcompinit, which the script itself loads. */
+    /** The supported shells. bash and zsh share one script, which loads zsh's bashcompinit itself. */
     enum Shell {
         BASH,
         ZSH,

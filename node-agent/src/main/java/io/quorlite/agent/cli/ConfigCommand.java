@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code config}: shows, checks and changes a node's settings, in its files; the node need not run. */
+/** {@code config}: shows, validates and changes a node's configuration files. The node need not be running. */
 @Command(
         name = "config",
         description = "Shows, checks and changes the node's settings.",

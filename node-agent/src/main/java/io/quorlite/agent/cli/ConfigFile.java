@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Where the settings are. */
+/** The {@code --config} option. */
 final class ConfigFile {
     @Option(
             names = "--config",

@@ -10,7 +10,10 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParseResult;
 
-/** The options that are settings, too: what is not given here comes from the environment, the files, or a default. */
+/**
+ * The command-line options that override configuration settings. A setting without an option comes from the
+ * environment, the files, or its default.
+ */
 final class ConfigOptions {
     @Option(
             names = "--config",
@@ -141,7 +144,10 @@ final class ConfigOptions {
             description = "text, or json: an object on each line (default: text).")
     @Nullable String logFormat;
 
-    /** What was given on the command line itself; a value from the environment is the configuration's to find. */
+    /**
+     * Returns the settings that were given on the command line itself. Environment variables are read later by
+     * {@code Configuration}.
+     */
     Map<Key, String> given(AgentCommand command) {
         ParseResult parsed = command.spec.commandLine().getParseResult();
         Map<Key, String> given = new EnumMap<>(Key.class);
@@ -166,7 +172,10 @@ final class ConfigOptions {
         return source(command).load(folder, command.global.output.isMachine() ? null : command.err());
     }
 
-    /** The directory named by an option, the environment or the file that was given; else {@code otherwise}. */
+    /**
+     * Returns the data directory from the option, the environment or the {@code --config} file, or else
+     * {@code otherwise}.
+     */
     Path dataDirectory(AgentCommand command, Path otherwise) {
         return source(command).dataDirectory(command.global.dataDirectory, otherwise);
     }

@@ -25,7 +25,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code config set}: changes settings in a file of its own, and in the node where it runs and can take them. */
+/** {@code config set}: writes settings to a drop-in file, and applies the reloadable ones if the node is running. */
 @Command(
         name = "set",
         description = {
@@ -34,10 +34,10 @@ import picocli.CommandLine.Parameters;
             "After changes of the files by hand: kill -HUP, or systemctl reload."
         })
 final class ConfigSetCommand extends AgentCommand {
-    /** What a node is; init and join settle it. */
+    /** The settings that {@code init} or {@code join} fixes permanently. */
     private static final Set<Key> SETTLED = Set.of(Key.API_VERSION, Key.NAME, Key.DATA_DIR, Key.TLS_MODE);
 
-    /** What a cluster is like; its first node has recorded it for all. */
+    /** The cluster-wide settings, which the first node stores in the system records. */
     private static final Set<Key> RECORDED = Set.of(Key.VOTERS, Key.STANDBYS);
 
     private static final Duration CALL = Duration.ofSeconds(30);
@@ -48,7 +48,7 @@ final class ConfigSetCommand extends AgentCommand {
     @Parameters(arity = "1..*", paramLabel = "KEY=VALUE", description = "Such as log.level=debug; see: config default.")
     List<String> assignments = new ArrayList<>();
 
-    /** What the node says. */
+    /** The node's response to a configuration reload. */
     record Reply(List<Change> changes) {}
 
     record Setting(String key, String value, String state) {}

@@ -5,17 +5,17 @@ import io.quorlite.agent.refusal.Refusal;
 import java.io.Console;
 import java.util.Locale;
 
-/** Asks before what cannot be taken back: on a terminal; elsewhere {@code --yes} must have been given. */
+/** Asks for confirmation before an irreversible action. Without a terminal, {@code --yes} is required. */
 final class Confirmation {
     private Confirmation() {}
 
     /**
-     * Says what speaks against something that can be taken back, and asks where somebody is there; elsewhere it is done
-     * all the same.
+     * Prints a warning about a reversible action, and asks for confirmation if there is a terminal. Without a terminal
+     * the action proceeds.
      */
     static void warn(AgentCommand command, String warning, String question) {
         if (command.global.output.isMachine()) {
-            return; // what is there on standard error is to be an error
+            return; // with JSON or YAML output, stderr carries only errors
         }
         command.err().println("WARNING: " + warning);
         command.err().flush();

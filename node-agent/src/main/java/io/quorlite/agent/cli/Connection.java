@@ -4,7 +4,7 @@ import io.quorlite.agent.admin.AdminClient;
 import io.quorlite.agent.admin.Endpoint;
 import io.quorlite.agent.config.DataFolder;
 
-/** The admin API of the node that a command is about. */
+/** Creates admin API clients for the node that a command addresses. */
 final class Connection {
     private Connection() {}
 

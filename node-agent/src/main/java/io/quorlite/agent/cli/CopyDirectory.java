@@ -15,14 +15,18 @@ import java.util.Comparator;
 import java.util.stream.Stream;
 
 /**
- * A directory for copies of a whole store, where only its owner comes. It is gone when this is closed and when the command is interrupted;
- * what one left that was killed goes when the next is made. A lock tells that from one in use, also in another container.
+ * A private temporary directory for a copy of a store. It is deleted on close and if the command is interrupted.
+ * Leftovers of killed commands are deleted when the next such directory is created. A file lock distinguishes leftovers
+ * from directories in use, even across containers.
  */
 final class CopyDirectory implements AutoCloseable {
     private static final String NAME = "node-agent-sql-";
     private static final String COPY = "copy";
 
-    /** Comes before the copy in the alphabet, and so is deleted after it: what is half deleted can still be told. */
+    /**
+     * The lock file. It sorts before the copy and is therefore deleted last, so a partly deleted directory is still
+     * recognized as a leftover.
+     */
     private static final String LOCK = "a.lock";
 
     private final Path root;
@@ -37,7 +41,7 @@ final class CopyDirectory implements AutoCloseable {
         Path root = Files.createTempDirectory(parent, NAME);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> deleteIfPossible(root), "copy-cleanup"));
         deleteLeftovers(parent, root);
-        Path unnamed = root.resolve("new"); // it has the name once it is locked
+        Path unnamed = root.resolve("new"); // renamed only after it is locked
         FileChannel lock = FileChannel.open(unnamed, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
         try {
             lock.lock();
@@ -51,7 +55,7 @@ final class CopyDirectory implements AutoCloseable {
         }
     }
 
-    /** Is empty at first. */
+    /** Returns the initially empty directory for the copy. */
     Path path() {
         return root.resolve(COPY);
     }
@@ -67,7 +71,10 @@ final class CopyDirectory implements AutoCloseable {
         }
     }
 
-    /** Another user's may be a trap: a link to where others keep their data. */
+    /**
+     * Returns whether a directory is an unlocked leftover. Symbolic links and other users' directories are skipped,
+     * because they could be planted to get other data deleted.
+     */
     private static boolean isLeftover(Path directory, UserPrincipal owner) {
         try {
             if (!Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)
@@ -79,7 +86,7 @@ final class CopyDirectory implements AutoCloseable {
                 return taken != null;
             }
         } catch (IOException | OverlappingFileLockException e) {
-            return false; // it is just being made, or deleted
+            return false; // it is being created or deleted
         }
     }
 
@@ -87,7 +94,7 @@ final class CopyDirectory implements AutoCloseable {
         try {
             delete(directory);
         } catch (IOException | UncheckedIOException e) {
-            // the next command tries again
+            // The next command retries the deletion.
         }
     }
 

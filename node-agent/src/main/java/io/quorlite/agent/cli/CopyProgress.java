@@ -5,7 +5,7 @@ import io.quorlite.agent.tables.KeyTables;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
-/** Tells a person that waits for a copy of the keys how it goes on. A script learns of it where it takes long. */
+/** Shows the progress of copying keys, once the copy has taken more than a second. */
 final class CopyProgress implements KeyTables.Progress {
     private static final long SILENT_NANOS = TimeUnit.SECONDS.toNanos(1);
 

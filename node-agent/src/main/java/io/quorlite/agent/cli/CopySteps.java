@@ -15,11 +15,11 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 
-/** What {@code import} and {@code export} do alike, and say of it. For one run. */
+/** The steps and output that {@code import} and {@code export} share. An instance serves one run. */
 final class CopySteps {
     private static final String AGAIN = "Run the same command again: it goes on, and copies only what is different.";
 
-    /** Between two words on how far it is. */
+    /** The minimum interval between progress updates. */
     private static final long WORD_NANOS = 500_000_000;
 
     private final AgentCommand command;
@@ -34,6 +34,8 @@ final class CopySteps {
     private long targetRevision;
 
     /**
+     * Creates the steps.
+     *
      * @param route identifies source, target and prefix, so that only the same copy can follow a finished one
      * @param otherTarget the advice if the target already has keys
      */
@@ -47,7 +49,7 @@ final class CopySteps {
         this.receiptFile = CopyReceipt.file(command.folder().root(), route);
     }
 
-    /** Looks at both, and refuses what could not be carried out. */
+    /** Inspects source and target, and throws if the copy cannot succeed. */
     Contents look() throws IOException {
         if (!target.isBegun()) {
             CopyReceipt finished = CopyReceipt.read(receiptFile);
@@ -85,7 +87,7 @@ final class CopySteps {
         lines.result(kind, Map.of("type", "result", "dryRun", true, "source", source.name(), "target", target.name()));
     }
 
-    /** Copies, and compares all of it. */
+    /** Copies all keys, then compares source and target. */
     Comparison carryOut(Contents contents) {
         Thread interrupted = new Thread(() -> {
             command.err().println("\nInterrupted. " + AGAIN);
@@ -107,7 +109,7 @@ final class CopySteps {
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
         } catch (IllegalStateException e) {
-            return; // it runs already: this process ends
+            return; // the JVM is already shutting down
         }
     }
 
@@ -162,7 +164,10 @@ final class CopySteps {
         lines.done("not copied", omitted);
     }
 
-    /** Its outcome may be unknown, while the copy is whole. */
+    /**
+     * Deletes the copy's marker key from the target. The outcome of this step may be unknown even though the data is
+     * complete.
+     */
     private void finish() {
         try {
             targetRevision = copier.finish();
@@ -196,9 +201,9 @@ final class CopySteps {
     }
 
     /**
-     * Says why clients that go on running might not notice what changes, if that is so.
+     * Warns that running clients could miss changes if the target's revision is lower than the source's.
      *
-     * @return by how much the target's revision is behind the source's, where it is
+     * @return the source's revision minus the target's
      */
     long warnOfRevisions(Comparison comparison, String remedy) {
         long behind = comparison.revision() - targetRevision;

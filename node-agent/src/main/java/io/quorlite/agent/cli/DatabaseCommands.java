@@ -24,7 +24,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** What becomes of whole SQL databases. */
+/** The {@code sql} subcommands that list, drop, import and export SQL databases. */
 final class DatabaseCommands {
     private static final Duration CALL = Duration.ofSeconds(60);
     private static final Duration TRANSFER = Duration.ofHours(6);
@@ -49,7 +49,7 @@ final class DatabaseCommands {
             return ExitCode.OK;
         }
 
-        /** Who wanted to open it may have come here. */
+        /** Prints how to open a database that is named like a subcommand, which may have been the user's intent. */
         private void sayHowToOpen(String name) {
             err().println("To open the database " + name + ":  node-agent sql " + SqlCommand.opening(this, name)
                     + global.forThisNode());
@@ -121,7 +121,10 @@ final class DatabaseCommands {
             }
         }
 
-        /** Nothing is deleted unasked: others may have written to the database meanwhile. */
+        /**
+         * Adds a hint on how to drop the partly imported database. It is not dropped automatically, because other
+         * clients may have written to it.
+         */
         private Refusal unfinished(Refusal why) {
             return new Refusal(
                     why.exitCode(),

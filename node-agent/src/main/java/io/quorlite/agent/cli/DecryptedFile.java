@@ -13,19 +13,23 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A backup that can be read: the file itself, or what it is without its encryption, beside it, where only its owner comes. That is
- * gone when this is closed, and when the command is interrupted.
+ * A readable backup: the file itself or, if it is encrypted, a decrypted copy in a private temporary directory. The
+ * copy is deleted on close and if the command is interrupted.
  */
 final class DecryptedFile implements AutoCloseable {
     private final Path file;
-    private final @Nullable Path made; // a directory for it; null where it is the file itself
+    private final @Nullable Path made; // the temporary directory; null if not encrypted
 
     private DecryptedFile(Path file, @Nullable Path made) {
         this.file = file;
         this.made = made;
     }
 
-    /** @param passphraseFile null where none was named */
+    /**
+     * Opens a backup, decrypting it if necessary.
+     *
+     * @param passphraseFile the file with the passphrase, or null if none was given
+     */
     static DecryptedFile of(Path file, @Nullable Path passphraseFile) throws IOException {
         BackupCommand.requireFile(file);
         if (!EncryptedBackup.isOne(file)) {
@@ -42,7 +46,7 @@ final class DecryptedFile implements AutoCloseable {
         directory.toFile().deleteOnExit();
         DecryptedFile decrypted =
                 new DecryptedFile(directory.resolve(Objects.requireNonNull(file.getFileName())), directory);
-        decrypted.file.toFile().deleteOnExit(); // before its directory: the last one comes first
+        decrypted.file.toFile().deleteOnExit(); // registered last, so it is deleted before its directory
         boolean whole = false;
         try {
             EncryptedBackup.decrypt(file, decrypted.file, passphrase);

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code defrag}: gives the file system back what databases do not need. */
+/** {@code defrag}: returns unused database space to the file system. */
 @Command(
         name = "defrag",
         description = {
@@ -35,7 +35,7 @@ import picocli.CommandLine.Option;
 final class DefragCommand extends AgentCommand {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
-    /** So long a member goes on after an interruption, at most. */
+    /** The duration of one request, and so the longest that a member continues after the command is interrupted. */
     private static final Duration STEP = Duration.ofSeconds(5);
 
     private static final Duration STEP_ANSWER = Duration.ofSeconds(30);
@@ -51,9 +51,9 @@ final class DefragCommand extends AgentCommand {
     String pause = "60s";
 
     /**
-     * What became of one member.
+     * The result for one member.
      *
-     * @param error why nothing, or not all, was given back; null where all is well
+     * @param error why defragmentation failed or is incomplete, or null on success
      */
     record Member(
             String name,
@@ -91,7 +91,7 @@ final class DefragCommand extends AgentCommand {
             if (worked && !next.get().state().equals("down")) {
                 pause(between, progress);
                 worked = false;
-                next = next(node, seen); // another one may lead now
+                next = next(node, seen); // the leader may have changed
                 if (next.isEmpty()) {
                     return done;
                 }
@@ -106,13 +106,13 @@ final class DefragCommand extends AgentCommand {
                 done.add(one(node, member, progress));
                 worked = true;
             } catch (Refusal e) {
-                worked |= e.exitCode() != ExitCode.VERSION_SKEW; // of a member that did nothing
+                worked |= e.exitCode() != ExitCode.VERSION_SKEW; // a member that is too old did no work
                 done.add(told(new Member(member.name(), null, null, false, e.getMessage()), progress));
             }
         }
     }
 
-    /** Who leads comes last, whoever that is by then. */
+    /** Returns the next member to defragment. The current leader comes last. */
     private static Optional<MemberStatus> next(AdminClient node, Set<String> seen) {
         List<MemberStatus> left = node.get("/v1/status", ClusterStatus.class, STEP_ANSWER).members().stream()
                 .filter(member -> !seen.contains(member.id()))
@@ -132,7 +132,11 @@ final class DefragCommand extends AgentCommand {
         progress.endLine();
     }
 
-    /** @param member null for the node that is asked */
+    /**
+     * Defragments one member in steps, until it is done or the timeout expires.
+     *
+     * @param member the member, or null for the node that the command addresses
+     */
     private Member one(AdminClient node, @Nullable MemberStatus member, ProgressLines progress) {
         long endNanos = System.nanoTime() + timeout(LIMIT).toNanos();
         long before = -1;

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code demo}: a cluster at work, whose leader can be killed. */
+/** {@code demo}: runs a temporary three-node cluster under write load, whose leader the user can kill. */
 @Command(
         name = "demo",
         description =
@@ -82,7 +82,7 @@ final class DemoCommand extends AgentCommand {
         return String.format(Locale.ROOT, "%.1f s", (System.nanoTime() - startNanos) / 1e9);
     }
 
-    /** From the first write to the last. */
+    /** The interactive part of the demo, which lasts while the writes run. */
     private static final class Play {
         private final DemoCluster cluster;
         private final SteadyWrites writes;
@@ -94,7 +94,11 @@ final class DemoCommand extends AgentCommand {
             this.progress = progress;
         }
 
-        /** @param limit null for as long as nobody ends it */
+        /**
+         * Runs the demo.
+         *
+         * @param limit the duration of an automatic run, or null to run until the user quits
+         */
         void run(@Nullable Duration limit) throws InterruptedException {
             try (Keys keys = Terminal.isInteractive() ? Keys.ofTerminal() : Keys.NONE) {
                 if (Terminal.isInteractive()) {
@@ -107,7 +111,7 @@ final class DemoCommand extends AgentCommand {
                     switch (key) {
                         case KILL -> killLeader();
                         case BRING_BACK -> bringBack();
-                        default -> {} // means nothing
+                        default -> {} // ignore other keys
                     }
                 } while (key != Keys.END);
             }
@@ -123,7 +127,10 @@ final class DemoCommand extends AgentCommand {
                     new Cue(now + 3 * third, Keys.END)));
         }
 
-        /** What is to be done next, by who watches or by itself; shows how things are until then. */
+        /**
+         * Returns the next key, pressed by the user or scheduled by the script. Shows the cluster's state while
+         * waiting.
+         */
         private char next(Keys keys, Deque<Cue> cues) throws InterruptedException {
             while (true) {
                 Cue cue = cues.peek();
@@ -184,7 +191,7 @@ final class DemoCommand extends AgentCommand {
             requireAll();
         }
 
-        /** Waits for it, and shows how things are meanwhile. */
+        /** Waits for {@code event}, showing the cluster's state meanwhile. */
         private <T> T watch(CompletableFuture<T> event) throws InterruptedException {
             long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(WAIT_SECONDS);
             while (System.nanoTime() < deadlineNanos) {
@@ -211,7 +218,7 @@ final class DemoCommand extends AgentCommand {
             progress.done(down.get().name() + " is back", "after " + seconds(startNanos) + ", with all that it missed");
         }
 
-        /** Reads back what was acknowledged. */
+        /** Verifies that the acknowledged writes can be read back. */
         private void requireAll() throws InterruptedException {
             SteadyWrites.ReadBack found = writes.readBack(cluster.nodes().indexOf(cluster.awaitLeader()));
             if (found.lost() > 0) {

@@ -13,7 +13,7 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** {@code docs}: made from the commands themselves, so that two releases can be compared. */
+/** {@code docs}: generates a Markdown reference from the command definitions, so that two releases can be compared. */
 @Command(
         name = "docs",
         description = "Prints every command, option and setting of this build as Markdown: to be searched, or compared"

@@ -6,7 +6,7 @@ import io.quorlite.agent.http.ErrorReply;
 import io.quorlite.agent.http.Json;
 import io.quorlite.agent.refusal.Refusal;
 
-/** A failure as programs read it, on standard error. */
+/** Formats an error as JSON for standard error. */
 final class ErrorJson {
     private ErrorJson() {}
 

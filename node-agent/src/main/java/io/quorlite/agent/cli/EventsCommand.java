@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code events}: Kubernetes' events, which can fill a store. */
+/** {@code events}: manages Kubernetes events, which can fill the store. */
 @Command(
         name = "events",
         description = "Looks after Kubernetes' events, which can fill a store.",
@@ -74,7 +74,7 @@ final class EventsCommand extends GroupCommand {
                     return ExitCode.OK;
                 }
                 Confirmation.ask(this, "Delete " + listed.words() + "?");
-                wish = all.after(listed.revision, null); // what came since was not asked about
+                wish = all.after(listed.revision, null); // delete only what the user confirmed
             }
             show(steps(node, wish, progress), progress);
             return ExitCode.OK;
@@ -87,7 +87,10 @@ final class EventsCommand extends GroupCommand {
                             .toSeconds();
         }
 
-        /** One after the other, each bounded; events that are written meanwhile are left alone, so there is an end. */
+        /**
+         * Runs cleanup steps until none remain. Events written after the first step are skipped, so the loop
+         * terminates.
+         */
         private Events steps(AdminClient node, EventsWish first, ProgressLines progress) {
             Events events = new Events();
             EventsWish wish = first;
@@ -126,13 +129,13 @@ final class EventsCommand extends GroupCommand {
             }
         }
 
-        /** Whoever may write events may have put anything into their keys. */
+        /** Escapes a key for the terminal, because event keys are untrusted input. */
         private static String text(String key) {
             return Bytes.utf8(key).toString();
         }
     }
 
-    /** What all steps found. */
+    /** The accumulated events of all steps. */
     private static final class Events {
         private final List<EventsStep.Event> all = new ArrayList<>();
         private long bytes;

@@ -7,14 +7,14 @@ import io.quorlite.agent.refusal.Refusal;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 
-/** What a failed command says, in the form that its user asked for. */
+/** Reports a command's failure in the requested output format. */
 final class Explanation {
     private Explanation() {}
 
     /**
-     * Writes it and returns the exit code.
+     * Prints the failure and returns the exit code.
      *
-     * @param newcomer whether this host has no node yet that could be asked
+     * @param newcomer whether this host is joining and has no node to query yet
      */
     static int of(Exception failure, GlobalOptions options, boolean newcomer, PrintWriter err) {
         Refusal plain = Diagnosis.refusal(failure);
@@ -25,7 +25,7 @@ final class Explanation {
                 NodeNamed.in(plain.hint(), options, newcomer));
         if (options.output.isMachine()) {
             err.println(ErrorJson.of(refusal));
-        } else if (AgentLogging.isStructured()) { // a node, whose standard error is its log
+        } else if (AgentLogging.isStructured()) { // a running node's stderr is its JSON log
             AgentLogging.lastWord(refusal, failure);
         } else {
             err.println(refusal.text());

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code export}: all keys of this cluster into an empty etcd. */
+/** {@code export}: copies all keys of this cluster into an empty etcd. */
 @Command(
         name = "export",
         description = {

@@ -5,11 +5,15 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** What checks found, for a person or a program. Stateless. */
+/** Prints the findings of checks as text or in a machine-readable format. Stateless. */
 final class FindingLines {
     private FindingLines() {}
 
-    /** @param kind of the report, for programs */
+    /**
+     * Prints the findings.
+     *
+     * @param kind the {@code kind} field of machine-readable output
+     */
     static void show(AgentCommand command, String kind, List<Finding> findings) {
         GlobalOptions global = command.global;
         if (global.output.isMachine()) {

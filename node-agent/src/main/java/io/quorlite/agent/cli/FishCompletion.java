@@ -4,7 +4,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** The commands and their options as fish completes them. Pure. */
+/** Generates the completion script for the fish shell. Does no I/O. */
 final class FishCompletion {
     private static final String PROGRAM = "node-agent";
 

@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** What every command understands: which node is meant, how it answers, how long it may take. */
+/** The options of all commands: the target node, its credentials, the output format and the timeout. */
 final class GlobalOptions {
     @Option(
             names = "--data-dir",
@@ -50,7 +50,10 @@ final class GlobalOptions {
     @Option(names = "--yes", description = "Ask nothing.")
     boolean yes;
 
-    /** What was said before a sub-command's name holds for it, where it was not said again: another node might be meant else. */
+    /**
+     * Inherits the options that preceded the subcommand's name, unless they were repeated after it. Ignoring them could
+     * address the wrong node.
+     */
     void addFrom(GlobalOptions outer) {
         if (endpoint == null && dataDirectory == null) {
             endpoint = outer.endpoint;
@@ -66,7 +69,10 @@ final class GlobalOptions {
         yes |= outer.yes;
     }
 
-    /** To follow a command that a message names: without it another node of this host might be meant. */
+    /**
+     * Returns the {@code --data-dir} option to append to a suggested command, so that it addresses the same node. Empty
+     * if none was given.
+     */
     String forThisNode() {
         return dataDirectory == null ? "" : " --data-dir " + NodeNamed.quoted(dataDirectory.toString());
     }

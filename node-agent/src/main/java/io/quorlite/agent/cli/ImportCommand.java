@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code import}: all keys of another store into this empty cluster. */
+/** {@code import}: copies all keys of another store into this empty cluster. */
 @Command(
         name = "import",
         description = {

@@ -31,7 +31,10 @@ final class InPlaceMove {
 
     private InPlaceMove() {}
 
-    /** Returns whether {@code root} exists and renaming it would fail, or would leave the disk that it stands for. */
+    /**
+     * Returns whether {@code root} exists and must be replaced in place, because renaming it would fail or would take
+     * the data off its mounted or linked disk.
+     */
     static boolean isNeeded(Path root) throws IOException {
         Path parent = root.getParent();
         return Files.exists(root)
@@ -42,7 +45,10 @@ final class InPlaceMove {
                         || isMountPoint(root.toRealPath()));
     }
 
-    /** Finds bind mounts too, which have the same file store as their parent. */
+    /**
+     * Returns whether the directory is a mount point. Also detects bind mounts, which have the same file store as their
+     * parent.
+     */
     private static boolean isMountPoint(Path directory) throws IOException {
         String escaped = directory
                 .toString()

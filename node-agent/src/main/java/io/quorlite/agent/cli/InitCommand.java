@@ -27,7 +27,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code init}: the first node of a new cluster. */
+/** {@code init}: creates and starts the first node of a new cluster. */
 @Command(
         name = "init",
         description = "Makes this host the first node of a new cluster and starts it. Data of a plain 'run' is kept.")
@@ -58,7 +58,7 @@ final class InitCommand extends AgentCommand {
         requireNew(folder);
         boolean kept = folder.hasData();
         if (kept) {
-            new NodeStart(folder).requireOwner(); // before anything is made there that its owner cannot open
+            new NodeStart(folder).requireOwner(); // before creating files that the owner could not open
         }
         PkiDirectory pki = new PkiDirectory(folder.pki());
         boolean certified = pki.hasNode() || pki.hasKeyEncryptionKey();
@@ -84,7 +84,7 @@ final class InitCommand extends AgentCommand {
         return ExitCode.OK;
     }
 
-    /** It can be tried again, with another authority or none, and finds nothing of this attempt's. */
+    /** Removes the files of a failed attempt, so that {@code init} can be retried with a different CA or none. */
     private static void giveUp(DataFolder folder, boolean certified) throws IOException {
         GivenAuthority.forget(folder);
         if (!certified) {

@@ -34,7 +34,7 @@ import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code inspect}: all that somebody who is asked for help wants to know. */
+/** {@code inspect}: writes a support bundle. */
 @Command(
         name = "inspect",
         description = {
@@ -51,7 +51,7 @@ final class InspectCommand extends AgentCommand {
 
     private static final String CERTIFICATES = "certificates.json";
 
-    /** What a running node answers, by the file that it becomes. */
+    /** The admin API path to query for each file of the bundle. */
     private static final Map<String, String> ANSWERS = new LinkedHashMap<>();
 
     static {
@@ -88,7 +88,7 @@ final class InspectCommand extends AgentCommand {
             answers(bundle, node, here && !Files.isDirectory(folder().pki()));
         } catch (Refusal e) {
             if (!here) {
-                throw e; // there is nothing else to be had
+                throw e; // a remote node has no local files to collect
             }
             ANSWERS.keySet().forEach(file -> bundle.lacks(file, e));
             bundle.add("settings-of-next-start.json", () -> settings(folder()));
@@ -119,7 +119,11 @@ final class InspectCommand extends AgentCommand {
                 .toString();
     }
 
-    /** @param plain whether the node has no certificates to tell of */
+    /**
+     * Adds the node's admin API responses to the bundle.
+     *
+     * @param plain whether the node runs in plaintext and so has no certificates
+     */
     private void answers(SupportBundle bundle, AdminClient node, boolean plain) throws InterruptedException {
         for (Map.Entry<String, String> answer : ANSWERS.entrySet()) {
             if (!plain || !answer.getKey().equals(CERTIFICATES)) {

@@ -38,8 +38,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * {@code join}: makes this host a node of the cluster that gave the token. It succeeds when the node is in the
- * committed configuration, has caught up, has its role and serves; else everything is taken back.
+ * {@code join}: adds this host to the cluster that issued the token. It succeeds once the node is in the committed
+ * membership, has caught up, has its role and serves requests. Otherwise the join is rolled back.
  */
 @Command(
         name = "join",
@@ -47,7 +47,7 @@ import picocli.CommandLine.Parameters;
 final class JoinCommand extends AgentCommand {
     private static final Duration LIMIT = Duration.ofMinutes(5);
 
-    /** How far {@code --wait} goes. */
+    /** The state that {@code --wait} waits for. */
     enum Wait {
         READY,
         JOINED,
@@ -57,7 +57,7 @@ final class JoinCommand extends AgentCommand {
     @Mixin
     final ConfigOptions options = new ConfigOptions();
 
-    /** In several parts where it was copied with a line end in it. */
+    /** The token, in several parts if it was pasted with line breaks. */
     @Parameters(arity = "0..*", paramLabel = "TOKEN", description = "What add-node printed.")
     List<String> token = new ArrayList<>();
 
@@ -109,7 +109,7 @@ final class JoinCommand extends AgentCommand {
             OldData.requireStopped(folder, reset);
         }
 
-        // What was there before stays in its place until the cluster has said yes.
+        // Existing data stays in place until the cluster has admitted this node.
         DataFolder made = replaces ? OldData.besides(folder) : folder;
         NodeSetup setup = NodeSetup.of(made, options.given(this));
         setup.confirmAddress(this);
@@ -160,11 +160,10 @@ final class JoinCommand extends AgentCommand {
     }
 
     /**
-     * Gets everything a member has, and keeps it. An earlier attempt that got so far is gone on with. The order matters
-     * for one that dies in between: first the key, then the ask; the ticket and the file with the settings, then what
-     * the grant brought.
+     * Requests admission and stores the grant, or resumes an earlier attempt that was already admitted. For crash
+     * safety the order is: the key, the request, the join ticket and configuration file, and finally the certificates.
      *
-     * @return the member that granted it, if it was asked now
+     * @return the member that granted the request, or empty if an earlier grant was reused
      */
     private Optional<PeerAddress> granted(
             DataFolder folder, NodeSetup setup, JoinToken parsed, Duration limit, ProgressLines progress)
@@ -189,7 +188,7 @@ final class JoinCommand extends AgentCommand {
             grant = exchange.ask(millis -> request(parsed, request, setup, node, millis, folder, limit), limit);
         } catch (Refusal e) {
             if (e.exitCode() != ExitCode.TIMEOUT) {
-                forget(folder, pki); // nothing was granted: leave no trace
+                forget(folder, pki); // nothing was granted, so clean up
             }
             throw e;
         }
@@ -244,7 +243,7 @@ final class JoinCommand extends AgentCommand {
                 Files.deleteIfExists(folder.root());
             }
         } catch (java.nio.file.DirectoryNotEmptyException e) {
-            return; // it was there before, with what is not ours
+            return; // the directory existed before and has other files
         }
     }
 }

@@ -25,8 +25,8 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node between its grant and its first role: started, watched, and taken back if it does not get there. Not
- * thread-safe.
+ * A joining node between its admission and its first role. This class starts the node, monitors it, and rolls the join
+ * back if it fails. Not thread-safe.
  */
 final class JoinedNode {
     private static final long LOOK_MILLIS = 150;
@@ -65,9 +65,9 @@ final class JoinedNode {
     }
 
     /**
-     * Waits until the node has its first role, and with {@code serving} until it serves.
+     * Waits until the node has its first role and, if {@code serving} is set, serves requests.
      *
-     * @param contact a member that can be asked to take everything back; null if none is known
+     * @param contact a member that can roll the join back, or null if none is known
      */
     void await(boolean serving, @Nullable PeerAddress contact, long startNanos)
             throws IOException, InterruptedException {
@@ -84,11 +84,11 @@ final class JoinedNode {
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
         } catch (IllegalStateException e) {
-            return; // it runs already: this process ends
+            return; // the JVM is already shutting down
         }
     }
 
-    /** Ctrl-C ends the command and not the node. */
+    /** Tells the user that Ctrl-C has ended only the command, and that the node continues to join. */
     private void sayDetached() {
         progress.endLine();
         command.err()
@@ -102,8 +102,8 @@ final class JoinedNode {
         boolean everServed = false;
         while (System.nanoTime() < deadlineNanos) {
             requireAlive(contact);
-            // In this order: who has read linearizably has applied all that was committed before, the word on its own
-            // role among it.
+            // Read first: after a linearizable read the node has applied all earlier commits, including the record of
+            // its own role.
             boolean serves = serves();
             everServed |= serves;
             ClusterStatus cluster = look();
@@ -130,7 +130,7 @@ final class JoinedNode {
         try {
             return admin.get("/v1/status", ClusterStatus.class, CALL);
         } catch (Refusal e) {
-            return null; // it is starting
+            return null; // the node is still starting
         }
     }
 
@@ -138,7 +138,7 @@ final class JoinedNode {
         try {
             return admin.get("/v1/node", NodeStatus.class, CALL).ready();
         } catch (Refusal e) {
-            return false; // it is starting
+            return false; // the node is still starting
         }
     }
 
@@ -178,7 +178,10 @@ final class JoinedNode {
         return seconds < 1 ? text : text + "  ETA " + Math.round(seconds * (total - staged) / staged) + " s";
     }
 
-    /** What the last line says of the cluster is to be true: a voter that is just busy is given a moment to answer. */
+    /**
+     * Polls briefly until all voters respond, so that a momentarily busy voter does not make the reported fault
+     * tolerance too low.
+     */
     private ClusterStatus settled(ClusterStatus first) throws InterruptedException {
         ClusterStatus cluster = first;
         long endNanos = Math.min(deadlineNanos, System.nanoTime() + SETTLING.toNanos());
@@ -218,8 +221,8 @@ final class JoinedNode {
     }
 
     /**
-     * Stops the node and has the cluster remove it. Only when the cluster has done so is what the node got of no use
-     * any more; while that is not known it may be a voter, and keeps what it has.
+     * Has the cluster remove the node, then stops it and moves its data aside. If the removal cannot be confirmed, the
+     * node may be a voter, so it keeps running with its data.
      */
     private void giveUp(@Nullable PeerAddress contact, String why) throws IOException, InterruptedException {
         progress.endLine();

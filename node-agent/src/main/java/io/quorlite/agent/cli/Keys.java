@@ -13,12 +13,15 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import sun.misc.Signal;
 
-/** Single keys from the terminal, without Enter and without being shown; with Enter where there is no {@code stty}. Thread-safe. */
+/**
+ * Reads single key presses from the terminal, without echo and without Enter. If {@code stty} is unavailable, Enter is
+ * required. Thread-safe.
+ */
 final class Keys implements AutoCloseable {
-    /** Ctrl-C, and what is read when the terminal is gone. */
+    /** The key that quits. Also delivered for Ctrl-C and at the end of input. */
     static final char END = 'q';
 
-    /** Where there is no terminal. */
+    /** The instance to use if there is no terminal. */
     static final Keys NONE = new Keys("");
 
     private static final int WAITING_MAX = 8;
@@ -44,7 +47,7 @@ final class Keys implements AutoCloseable {
         return keys;
     }
 
-    /** The first time it is a key; who does not want to wait for what is under way does it again. */
+    /** Handles Ctrl-C. The first one requests a graceful end, and the second exits immediately. */
     private void interrupt() {
         if (interrupted.getAndSet(true)) {
             System.exit(ExitCode.INTERRUPTED.number());
@@ -56,20 +59,20 @@ final class Keys implements AutoCloseable {
     private void read(InputStream in) {
         try {
             for (int key = in.read(); key >= 0; key = in.read()) {
-                pressed.offer((char) key); // who presses more than can be done means the same by it
+                pressed.offer((char) key); // drops the key if the queue is full
             }
         } catch (IOException e) {
-            // as at its end
+            // Treat it as the end of input.
         }
         pressed.offer(END);
     }
 
-    /** The next key; null where none was pressed in that time. */
+    /** Returns the next key, or null if none is pressed within {@code millis}. */
     @Nullable Character await(long millis) throws InterruptedException {
         return pressed.poll(millis, TimeUnit.MILLISECONDS);
     }
 
-    /** What it prints; empty where it cannot be done. */
+    /** Runs {@code stty} and returns its output, or an empty string if it fails. */
     private static String stty(String... arguments) {
         List<String> command = new ArrayList<>(List.of("stty"));
         command.addAll(List.of(arguments));

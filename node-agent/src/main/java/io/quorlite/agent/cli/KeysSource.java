@@ -20,11 +20,11 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds where {@code sql} reads keys: a node that runs, the directory of one that does not, a backup. Copies that are made on the way lose
- * their names once they are open, and are gone with the command, however that ends.
+ * Opens the source from which {@code sql} reads keys: a running node, a stopped node's directory, or a backup.
+ * Temporary copies are unlinked once they are open, so they disappear however the command exits.
  */
 final class KeysSource {
-    /** Of one page of keys. */
+    /** The default timeout for fetching one page of keys. */
     private static final Duration PAGE = Duration.ofSeconds(60);
 
     private KeysSource() {}
@@ -48,7 +48,10 @@ final class KeysSource {
         }
     }
 
-    /** What the directory of a node has that does not run. It cannot start until that is copied, so this is done only where asked for. */
+    /**
+     * Opens a copy of a stopped node's data. The node cannot start during the copy, so this is done only on explicit
+     * request.
+     */
     static KeySource ofDirectory(AgentCommand command, String prefix) throws IOException {
         if (command.global.endpoint != null) {
             throw new Refusal(ExitCode.USAGE, "--stopped reads a directory of this host, and takes no --endpoint");
@@ -77,7 +80,10 @@ final class KeysSource {
         return keys;
     }
 
-    /** Keys are there to be read also where the log is not. */
+    /**
+     * Returns a note on Raft log entries that are not in the database yet, or an empty string. An unreadable log is not
+     * an error, because the keys can still be read.
+     */
     private static String behindKeys(StoppedDirectory stopped) {
         try {
             long entries = stopped.onlyInLog();
@@ -90,7 +96,11 @@ final class KeysSource {
         }
     }
 
-    /** @param file a backup, encrypted or not, or a snapshot of etcd */
+    /**
+     * Opens the keys of a backup.
+     *
+     * @param file a backup, optionally encrypted, or an etcd snapshot
+     */
     static KeySource ofBackup(Path file, @Nullable Path passphraseFile, String prefix) throws IOException {
         try (DecryptedFile decrypted = DecryptedFile.of(file, passphraseFile)) {
             if (EtcdSnapshot.isOne(decrypted.file())) {
@@ -102,7 +112,7 @@ final class KeysSource {
                         },
                         prefix);
             }
-            var unused = BackupFile.read(decrypted.file()); // whether it is one, and whole
+            var unused = BackupFile.read(decrypted.file()); // rejects a file that is not a backup or is truncated
             return FileKeys.open(decrypted.file(), KeyText.parse(prefix));
         } catch (DamagedBackupException e) {
             throw BackupCommand.damaged(file, e);
@@ -110,7 +120,11 @@ final class KeysSource {
     }
 
     private interface Copy {
-        /** @param directory for it, where only its owner comes */
+        /**
+         * Creates the copy and returns its path.
+         *
+         * @param directory a private directory for the copy
+         */
         Path into(Path directory) throws IOException;
     }
 

@@ -21,7 +21,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code kv}: looks at what clients stored, and changes nothing. */
+/** {@code kv}: read-only access to the key space. */
 @Command(
         name = "kv",
         description = "Looks at the keys that clients stored; what is no text in a key is written \\xNN.",
@@ -31,7 +31,7 @@ final class KvCommand extends GroupCommand {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final String LINE = "%12s  %8s  %s%n";
 
-    /** A page of what is asked for. */
+    /** Fetches and parses one page. {@code query} consists of alternating parameter names and values. */
     private static <T> T page(AgentCommand command, String path, Class<T> type, Object... query) {
         return Json.read(text(command, path, query), type);
     }
@@ -89,7 +89,7 @@ final class KvCommand extends GroupCommand {
         }
     }
 
-    /** What is there, one page after the other, so that a million keys need no more memory than a thousand. */
+    /** {@code kv list}: prints the keys page by page, in constant memory. */
     @Command(
             name = "list",
             description = "Lists keys with the revision of their last change and the size of their value.")
@@ -123,7 +123,7 @@ final class KvCommand extends GroupCommand {
                         revision,
                         "limit",
                         limit);
-                revision = page.revision(); // all of one moment
+                revision = page.revision(); // read all pages at the same revision
                 limit -= page.keys().size();
                 show(page);
                 after = page.keys().isEmpty()

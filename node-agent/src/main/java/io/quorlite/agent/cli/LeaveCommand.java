@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code leave}: this node goes, and the others know it before it stops. */
+/** {@code leave}: removes this node from the cluster and then stops it. */
 @Command(
         name = "leave",
         description = "Takes this node out of the cluster for good and stops it; its data stays in its directory.")
@@ -47,7 +47,7 @@ final class LeaveCommand extends AgentCommand {
         return ExitCode.OK;
     }
 
-    /** It hears that it was removed and ends; where it does not in time it is told to. */
+    /** Waits for the removed node to exit on its own, and stops it if it does not exit in time. */
     private void stop(long pid) throws Exception {
         Background background = new Background(folder());
         long deadlineNanos = System.nanoTime() + BY_ITSELF.toNanos();

@@ -16,13 +16,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * {@code start}, {@code stop} and {@code restart}: of the service where one is installed for the directory, else of a
- * process in the background.
+ * {@code start}, {@code stop} and {@code restart}. They control the service that is installed for the data directory,
+ * or else a background process.
  */
 final class LifeCommands {
     private static final Duration START_LIMIT = Duration.ofSeconds(60);
     private static final Duration STOP_LIMIT = Duration.ofSeconds(60);
-    /** Longer than the guard takes to make sure. */
+    /** The timeout of the quorum check before a stop. It is longer than the quorum guard waits for voters. */
     private static final Duration ASK_LIMIT = Duration.ofSeconds(6);
 
     private LifeCommands() {}
@@ -57,7 +57,7 @@ final class LifeCommands {
     static final class Restart extends AgentCommand {
         @Override
         ExitCode execute() throws Exception {
-            new NodeStart(folder()).requireOwner(); // before it is stopped
+            new NodeStart(folder()).requireOwner(); // check before stopping the node
             stop(this);
             return start(this, true);
         }
@@ -126,7 +126,7 @@ final class LifeCommands {
                 String.format(Locale.ROOT, " in %.1f s", (System.nanoTime() - startNanos) / 1e9));
     }
 
-    /** A signal to another user's process is not sent, and nobody says so. */
+    /** Rejects another user's process up front, because signalling it would fail silently. */
     private static void requireOwn(ProcessHandle process) {
         String self = ProcessHandle.current().info().user().orElse("root");
         String owner = process.info().user().orElse(self);
@@ -141,8 +141,8 @@ final class LifeCommands {
     }
 
     /**
-     * What the guard of the quorum says against it; nothing where there is no quorum that could be lost, or nobody to
-     * ask.
+     * Returns the quorum guard's objection to stopping the node. Empty if there is none, there is no leader, or the
+     * check fails.
      */
     private static String objection(AdminClient client) {
         try {
@@ -152,7 +152,7 @@ final class LifeCommands {
                     : client.get("/v1/members/" + self.id() + "/stop", StopCheck.class, ASK_LIMIT)
                             .objection();
         } catch (Refusal e) {
-            return ""; // also of a leader that does not know the question yet
+            return ""; // also if an older leader lacks the route
         }
     }
 

@@ -9,11 +9,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Why standard output takes no more, of which the JVM's streams keep nothing but that it is so. */
+/**
+ * Diagnoses a failed write to standard output. The JVM's print streams record only that an error occurred, not which.
+ */
 final class LostOutput {
     private static final Path OUTPUT = Path.of("/dev/fd/1");
 
-    /** {@code st_mode}, as POSIX has it. */
+    /** The file type bits of POSIX {@code st_mode}. */
     private static final int TYPE = 0xf000;
 
     private static final int PIPE = 0x1000;
@@ -21,7 +23,11 @@ final class LostOutput {
 
     private LostOutput() {}
 
-    /** @throws Refusal unless it went to somebody who has read enough, as {@code head} has after ten lines */
+    /**
+     * Ignores the failure if the output is a pipe or socket whose reader has closed it, as {@code head} does.
+     *
+     * @throws Refusal for any other kind of output
+     */
     static void requireReader() {
         if (!hadReader(OUTPUT)) {
             throw refusal(again());
@@ -37,10 +43,13 @@ final class LostOutput {
         }
     }
 
-    /** What is said to one more byte: the output is not whole anyway. */
+    /**
+     * Writes one more byte to obtain the error message; the output is incomplete anyway. Returns an empty string if the
+     * write succeeds.
+     */
     private static String again() {
         try {
-            new FileOutputStream(FileDescriptor.out).write('\n'); // not closed: it is the process's own
+            new FileOutputStream(FileDescriptor.out).write('\n'); // not closed: this is the process's stdout
             return "";
         } catch (IOException e) {
             return String.valueOf(e.getMessage());
@@ -49,7 +58,8 @@ final class LostOutput {
 
     static Refusal refusal(String reason) {
         boolean full =
-                reason.isEmpty() || DiskFullException.isBehind(new IOException(reason)); // it may have room again
+                // no error on retry: assume that space was freed
+                reason.isEmpty() || DiskFullException.isBehind(new IOException(reason));
         return new Refusal(
                 full ? ExitCode.NO_SPACE : ExitCode.INTERNAL_ERROR,
                 full ? "NO_SPACE" : "OUTPUT",

@@ -14,13 +14,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** What operators do to members; any node takes it and has the leader do it. */
+/** The commands that change members. Any node accepts them and forwards them to the leader. */
 final class MemberCommands {
     private static final Duration LIMIT = Duration.ofSeconds(120);
 
     private MemberCommands() {}
 
-    /** What the node answers. */
+    /** The node's response to a member operation. */
     record Result(String id, String name, String state) {}
 
     record Leader(String from, String leader) {}
@@ -34,7 +34,7 @@ final class MemberCommands {
             return "/v1/members/" + URLEncoder.encode(node, StandardCharsets.UTF_8);
         }
 
-        /** The node that was named, or the one that is asked. */
+        /** Returns {@code node} or, if it is null, the name of the node that the command addresses. */
         String named(@Nullable String node) {
             return node != null
                     ? node

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code monitoring}: files for those who watch the cluster. */
+/** {@code monitoring}: generates configuration files for Prometheus and Grafana. */
 @Command(
         name = "monitoring",
         description = "Helps to watch the cluster with Prometheus and Grafana.",
@@ -96,7 +96,10 @@ final class MonitoringCommand extends GroupCommand {
                     cluster == null ? StatusTable.shortId(status.clusterId()) : cluster, targets, secured ? tls : null);
         }
 
-        /** The admin port has etcd's metrics and the node's own; in plain text there is only the other. */
+        /**
+         * Returns a member's scrape address. The admin port serves both the etcd and the Quorlite metrics, but a
+         * plaintext cluster has only the client port.
+         */
         private static Stream<String> address(MemberStatus member, boolean secured) {
             return secured
                     ? Stream.ofNullable(member.adminAddress())

@@ -5,11 +5,15 @@ import io.quorlite.agent.refusal.Refusal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** A file that a command is to make. Where it cannot, that is known before the work begins. */
+/** Validates the path of a command's output file before the work starts. */
 final class NewFile {
     private NewFile() {}
 
-    /** @param nameInFolder what it is called where only a directory was given */
+    /**
+     * Returns the absolute path of the new file. Throws if the file exists or its directory does not.
+     *
+     * @param nameInFolder the file name to use if {@code given} is a directory
+     */
     static Path at(Path given, String nameInFolder) {
         Path path = given.toAbsolutePath().normalize();
         Path target = Files.isDirectory(path) ? path.resolve(nameInFolder) : path;

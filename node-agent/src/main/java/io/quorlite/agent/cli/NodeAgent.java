@@ -8,7 +8,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.HelpCommand;
 import picocli.CommandLine.IVersionProvider;
 
-/** The {@code node-agent} command: what it can do, in the order in which one needs it. */
+/** The root {@code node-agent} command. Its subcommands are listed in the order in which users typically need them. */
 @Command(
         name = "node-agent",
         description = "A node of a replicated datastore that speaks etcd v3.",
@@ -62,14 +62,14 @@ final class NodeAgent {
             new Sub("warm-up", WarmUpCommand.class),
             new Sub("help", HelpCommand.class));
 
-    /** These tell of the others. */
+    /** The commands that describe other commands and so need the complete parser. */
     private static final Set<String> ABOUT_ALL = Set.of("help", "completion", "docs");
 
     private record Sub(String name, Class<?> type) {}
 
     /**
-     * The parser for a line that begins with {@code word}. If that is a command, it knows no other one: to read what
-     * all of them take costs a fifth of a second, which a node that starts does not have.
+     * Creates the parser for a command line that starts with {@code word}. If that is a command, only that command is
+     * registered: introspecting all of them would add 200 ms to startup.
      */
     static CommandLine parser(String word) {
         CommandLine parser = new CommandLine(new NodeAgent());
@@ -81,7 +81,7 @@ final class NodeAgent {
         }
         CommandLine sql = parser.getSubcommands().get("sql");
         if (sql != null) {
-            sql.setAllowSubcommandsAsOptionParameters(true); // of --database, which is there for them
+            sql.setAllowSubcommandsAsOptionParameters(true); // so that --database can name a database like a subcommand
         }
         return parser;
     }
@@ -90,7 +90,7 @@ final class NodeAgent {
         return COMMANDS.stream().anyMatch(sub -> sub.name.equals(word));
     }
 
-    /** This program's version and the etcd version it answers as. */
+    /** Provides the version of this binary and the etcd version that it reports. */
     static final class Versions implements IVersionProvider {
         @Override
         public String[] getVersion() {

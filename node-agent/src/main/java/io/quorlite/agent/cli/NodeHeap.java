@@ -23,7 +23,11 @@ final class NodeHeap {
 
     private NodeHeap() {}
 
-    /** @throws Refusal if the node could not load a key index of {@code indexBytes} */
+    /**
+     * Checks that the node's configured heap is large enough.
+     *
+     * @throws Refusal if the node could not load a key index of {@code indexBytes}
+     */
     static void requireRoom(DataFolder folder, long indexBytes) throws IOException {
         InstalledService service = InstalledService.of(folder).orElse(null);
         Path file =

@@ -7,11 +7,11 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts the node that the user has named into each command that a message suggests: without it another one of this host
- * may be hit. Pure.
+ * Adds the user's {@code --data-dir} or {@code --endpoint} to each command that a message suggests, so that the
+ * suggestion does not address another node. Does no I/O.
  */
 final class NodeNamed {
-    /** In the same sentence: what follows is to be typed on another host. */
+    /** Phrases that, earlier in the same sentence, mark a command as meant for another host. */
     private static final Pattern ELSEWHERE =
             Pattern.compile("(?i)(on a member|a member runs|\\bthere|on each)\\b[^.\\n]*$");
 
@@ -20,7 +20,7 @@ final class NodeNamed {
 
     private static final Pattern SAYS_IT = Pattern.compile("^[^;\\n]*?(?=node-agent|;|\\n|$)");
 
-    /** Those of a node's own host: there is nobody to ask over the network, or it is not what they are about. */
+    /** The commands that work only on the local host and therefore never get {@code --endpoint}. */
     private static final Set<String> LOCAL = Set.of(
             "init",
             "join",
@@ -48,7 +48,12 @@ final class NodeNamed {
 
     private NodeNamed() {}
 
-    /** @param newcomer whether this host has no node yet that could be asked: what is said of nodes is said of others */
+    /**
+     * Returns {@code text} with the node's options added to its suggested commands.
+     *
+     * @param newcomer whether this host is joining and has no node yet; commands that query a node then refer to other
+     *     hosts and are left unchanged
+     */
     static String in(String text, GlobalOptions options, boolean newcomer) {
         if ((options.dataDirectory == null && options.endpoint == null) || !text.contains("node-agent ")) {
             return text;
@@ -70,7 +75,7 @@ final class NodeNamed {
         return command.appendTail(named).toString();
     }
 
-    /** As they were typed, the endpoint with what it takes to be let in there. */
+    /** Returns the options that select the node as the user gave them, including the endpoint's TLS options. */
     private static String options(GlobalOptions options, boolean local) {
         StringBuilder text = new StringBuilder();
         if (!local && options.endpoint != null) {
@@ -86,7 +91,7 @@ final class NodeNamed {
         return file == null ? "" : " " + option + " " + quoted(file.toString());
     }
 
-    /** For a shell. */
+    /** Quotes a word for a POSIX shell if necessary. */
     static String quoted(String word) {
         return word.matches("[\\p{L}\\p{N}._/:@%+,=~\\[\\]-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
     }

@@ -16,18 +16,18 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What {@code run} does, however its line was read.
+ * The {@code run} command's implementation, independent of how its command line was parsed.
  *
- * @param dataDirectory where the line or the environment names one
+ * @param dataDirectory the directory from the command line or the environment, or null
  */
 record NodeRun(
         @Nullable Path dataDirectory, SettingsSource settings, String initialCluster, String initialClusterToken) {
     static final String INITIAL_CLUSTER_TOKEN = "quorlite-cluster";
 
     /**
-     * Blocks while the node runs.
+     * Runs the node and blocks until it stops.
      *
-     * @param warnings null to keep them
+     * @param warnings the destination of configuration warnings, or null to suppress them
      */
     ExitCode execute(PrintWriter out, @Nullable PrintWriter warnings) throws Exception {
         Path directory = settings.dataDirectory(dataDirectory, DataFolder.OF_RUN);
@@ -48,7 +48,7 @@ record NodeRun(
                 configuration,
                 () -> {
                     Configuration again = settings.load(folder, warnings);
-                    node(again, directory); // finds what is wrong with it
+                    node(again, directory); // validates the configuration
                     return again;
                 },
                 out);
@@ -58,7 +58,10 @@ record NodeRun(
         return NodeSettings.of(configuration, directory, initialCluster, initialClusterToken);
     }
 
-    /** Said before the data is opened, and with the way out. The code is that of a start that may be tried again. */
+    /**
+     * Checks that the node's ports are free before the data is opened. The error suggests a remedy, and its exit code
+     * lets a supervisor retry the start.
+     */
     private static void requireFree(NodeSettings node) {
         for (Port port : NodeSetup.ports(node)) {
             boolean used = port.option().equals(Key.LISTEN_CLIENT.option())

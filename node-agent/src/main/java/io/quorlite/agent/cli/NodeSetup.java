@@ -31,8 +31,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What {@code init} and {@code join} have in common: which name and addresses a new node gets, and the file that says
- * so.
+ * The setup that {@code init} and {@code join} share: chooses a new node's name and addresses and writes its
+ * configuration file.
  */
 final class NodeSetup {
     private static final int NAME_LENGTH = 64;
@@ -46,9 +46,9 @@ final class NodeSetup {
     }
 
     /**
-     * Settles name and addresses: what was given, else what the directory's data or the host say.
+     * Chooses the name and addresses from the given settings, or else from the existing data or the host.
      *
-     * @param given on the command line
+     * @param given the settings from the command line
      */
     static NodeSetup of(DataFolder folder, Map<Key, String> given) throws IOException {
         NodeSetup setup = new NodeSetup(folder);
@@ -64,9 +64,9 @@ final class NodeSetup {
     private void settleAddresses() throws IOException {
         String advertise = settings.get(Key.ADVERTISE_HOST);
         String host = advertise == null || advertise.isBlank() ? hostAddress() : advertise;
-        boolean forwarded = settings.containsKey(Key.LISTEN_PEER); // said to be reached elsewhere than where it listens
+        boolean forwarded = settings.containsKey(Key.LISTEN_PEER); // an explicit listen address implies port forwarding
         if (!host.startsWith("[") && host.chars().filter(c -> c == ':').count() == 1) {
-            PeerAddress address = PeerAddress.parse(host); // host:port means the port for peers
+            PeerAddress address = PeerAddress.parse(host); // in host:port, the port is the peer port
             host = address.host();
             settings.putIfAbsent(Key.LISTEN_PEER, new PeerAddress(listenHost(host), address.port()).toString());
         }
@@ -80,7 +80,10 @@ final class NodeSetup {
         settings.putIfAbsent(Key.LISTEN_ADMIN, new PeerAddress(listen, NodeSettings.ADMIN_PORT).toString());
     }
 
-    /** Others dial it, and certificates and tokens carry it: so it is looked at before anything is made. */
+    /**
+     * Validates the advertised address before anything is created, because peers connect to it and certificates and
+     * tokens contain it.
+     */
     private static void requireAddress(String host) throws IOException {
         boolean name = IpLiteral.parse(host).isEmpty();
         if (name && (host.matches("[0-9.]+") || !isHostName(host))) {
@@ -92,7 +95,10 @@ final class NodeSetup {
         }
     }
 
-    /** What speaks against an address that may be right all the same: behind a router, or before its name is known. */
+    /**
+     * Returns a warning if the address is not local or does not resolve, otherwise an empty string. It may still be
+     * correct, for example behind NAT or before its DNS record exists.
+     */
     private static String doubt(String host) throws IOException {
         String problem;
         try {
@@ -109,7 +115,7 @@ final class NodeSetup {
                 + " an address of its own is " + hostAddress() + ".";
     }
 
-    /** Says where others may not reach the new node, before anything is made. */
+    /** Warns, before anything is created, if peers may be unable to reach the advertised address. */
     void confirmAddress(AgentCommand command) {
         if (!doubt.isEmpty()) {
             Confirmation.warn(command, doubt, "Go on with it?");
@@ -125,8 +131,8 @@ final class NodeSetup {
     }
 
     /**
-     * An address of this host is listened on alone, so that several nodes share it; for a name, or one that is not
-     * here, all are.
+     * Returns the host to listen on. For a local IP address it is that address, so that several nodes can share a
+     * machine. For a name or a foreign address it is the wildcard.
      */
     private static String listenHost(String host) throws IOException {
         boolean literal = IpLiteral.parse(host).isPresent();
@@ -139,7 +145,10 @@ final class NodeSetup {
         return "0.0.0.0";
     }
 
-    /** The first address of an interface that others may reach, IPv4 before IPv6; loopback where there is none. */
+    /**
+     * Returns the first address of an active interface that is neither loopback nor link-local, preferring IPv4. Falls
+     * back to 127.0.0.1.
+     */
     private static String hostAddress() throws IOException {
         return NetworkInterface.networkInterfaces()
                 .filter(NodeSetup::isUp)
@@ -173,7 +182,7 @@ final class NodeSetup {
         settings.put(Key.NAME, name);
     }
 
-    /** The name in the identity of a datastore that is here already. */
+    /** Returns the node name in the directory's identity file, or null if there is none. */
     private @Nullable String storedName() throws IOException {
         var identity = folder.root().resolve("identity");
         if (!Files.exists(identity)) {
@@ -186,7 +195,10 @@ final class NodeSetup {
                 .orElse(null);
     }
 
-    /** The host's; but several nodes on one host need different ones, which follow from their loopback addresses. */
+    /**
+     * Returns the default node name, which is the host name. Nodes on loopback addresses share a host, so they are
+     * named after the address's last octet.
+     */
     static String defaultName(String host) throws IOException {
         if (host.startsWith("127.")) {
             return "n" + host.substring(host.lastIndexOf('.') + 1);
@@ -211,13 +223,13 @@ final class NodeSetup {
         settings.put(key, text);
     }
 
-    /** What a start would make of it; what is wrong with it is found here. */
+    /** Returns the validated settings with which the node would start. */
     NodeSettings node() {
         Configuration configuration = Configuration.load(settings, Map.of(), folder.config());
         return NodeSettings.of(configuration, folder.root(), "", "quorlite-cluster");
     }
 
-    /** What {@code node} listens on, and the options that say where. */
+    /** Returns the addresses that {@code node} listens on, each with the option that sets it. */
     static List<Port> ports(NodeSettings node) {
         return List.of(
                 new Port(Key.LISTEN_CLIENT.option(), node.listenClient().get(0)),
@@ -225,10 +237,14 @@ final class NodeSetup {
                 new Port(Key.LISTEN_ADMIN.option(), node.listenAdmin()));
     }
 
-    /** @throws Refusal if this host is not fit for a node */
+    /**
+     * Runs the host checks and returns their findings.
+     *
+     * @throws Refusal if a check rejects this host
+     */
     List<Finding> checkHost() throws IOException {
         NodeSettings node = node();
-        boolean runs = new Background(folder).process().isPresent(); // it goes on joining, and has its ports
+        boolean runs = new Background(folder).process().isPresent(); // a resumed join already holds its ports
         List<Port> ports = runs ? List.of() : ports(node);
         List<Finding> findings = HostChecks.beforeStart(folder.root(), ports).run();
         List<Finding> rejected = findings.stream()
@@ -247,7 +263,10 @@ final class NodeSetup {
         return findings;
     }
 
-    /** Makes the directory, for its owner alone, and the file in it: from here on it is a node's. */
+    /**
+     * Creates the data directory with mode 0750 and writes the configuration file, which marks the directory as
+     * initialized.
+     */
     void write() throws IOException {
         Files.createDirectories(folder.root());
         Files.setPosixFilePermissions(folder.root(), PosixFilePermissions.fromString("rwxr-x---"));

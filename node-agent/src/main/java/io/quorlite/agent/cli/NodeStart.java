@@ -15,11 +15,11 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node that is started as its host does it: by the service that is installed for its directory, else as a process in
- * the background. Not thread-safe.
+ * Starts a node through the service that is installed for its directory, or else as a background process. Not
+ * thread-safe.
  */
 final class NodeStart {
-    /** The init system is asked by a process of its own. */
+    /** The interval for polling the init system. Each poll spawns a process. */
     private static final long SERVICE_LOOK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final DataFolder folder;
@@ -35,9 +35,9 @@ final class NodeStart {
     }
 
     /**
-     * Makes sure that the node can be started, before anything is made or stopped for it.
+     * Checks that this user may start the node. Call it before anything is created or stopped.
      *
-     * @throws Refusal if it is another account's, and no service runs it under that
+     * @throws Refusal if the node belongs to another account and has no service that runs under that account
      */
     void requireOwner() throws IOException {
         if (service == null) {
@@ -45,7 +45,7 @@ final class NodeStart {
         }
     }
 
-    /** Returns at once. */
+    /** Starts the node without waiting for it to be ready. */
     NodeStart begin() throws IOException, InterruptedException {
         if (service != null) {
             service.start();
@@ -57,9 +57,9 @@ final class NodeStart {
     }
 
     /**
-     * Waits until the node serves, or with {@code serving} false until it answers.
+     * Waits until the node serves requests or, if {@code serving} is false, until its admin API responds.
      *
-     * @throws Refusal if it ends instead, or takes longer than {@code limit}
+     * @throws Refusal if the node exits or takes longer than {@code limit}
      */
     NodeStatus awaitReady(boolean serving, Duration limit) throws IOException, InterruptedException {
         if (service == null) {
@@ -74,7 +74,7 @@ final class NodeStart {
                 seen -> {});
     }
 
-    /** What the node said last, where it has ended. */
+    /** Returns the node's last log line if it has exited, otherwise empty. */
     Optional<String> lastWords() throws IOException, InterruptedException {
         return ended().map(ended -> ended.words().isEmpty()
                 ? "it has said nothing"

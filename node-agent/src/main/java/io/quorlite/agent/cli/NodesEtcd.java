@@ -11,7 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/** Where the node of this host speaks etcd's protocol without certificates. */
+/** Connects to the local node's etcd API without certificates, through its Unix socket or plaintext port. */
 final class NodesEtcd {
     private static final ClientFiles NO_FILES = new ClientFiles("--", null, null, null);
     private static final Duration CALL = Duration.ofSeconds(10);

@@ -18,16 +18,20 @@ import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** What was in a data directory before: it is never deleted, and only moved aside when that was asked for. */
+/** Handles existing data in a data directory. Such data is never deleted, and is moved aside only on request. */
 final class OldData {
     private OldData() {}
 
-    /** An attempt to join that was cut short is no old data: it is gone on with. */
+    /** Returns whether the directory holds an interrupted join, which is resumed rather than treated as old data. */
     static boolean isUnfinishedJoin(DataFolder folder) throws IOException {
         return JoinTicket.read(folder).isPresent() || Files.exists(folder.pki().resolve("join.key"));
     }
 
-    /** @param clusterId that this node is to join; 0 where that is not known */
+    /**
+     * Throws if the directory already has a node's data.
+     *
+     * @param clusterId the cluster that this node is to join, or 0 if unknown
+     */
     static void requireNone(DataFolder folder, long clusterId) throws IOException {
         if ((folder.hasData() || folder.isInitialised()) && !isUnfinishedJoin(folder)) {
             boolean member = folder.isInitialised()
@@ -49,7 +53,11 @@ final class OldData {
         }
     }
 
-    /** @throws Refusal if a node runs there, unless it is one that is still joining and shall go on with that */
+    /**
+     * Checks that no node is running on the directory.
+     *
+     * @throws Refusal if a node is running, unless it is an unfinished join and {@code reset} is false
+     */
     static void requireStopped(DataFolder folder, boolean reset) throws IOException {
         boolean runs = new Background(folder).process().isPresent();
         if (runs && (reset || !isUnfinishedJoin(folder))) {
@@ -94,8 +102,8 @@ final class OldData {
     }
 
     /**
-     * Puts the new node's directory in the place of the old one's, and returns where that is now. Where that fails the old
-     * one is back.
+     * Replaces the old data directory with {@code made}, and returns the old data's new location. If the second rename
+     * fails, the old directory is restored.
      */
     static Path replace(DataFolder folder, DataFolder made) throws IOException {
         if (InPlaceMove.isNeeded(folder.root())) {
@@ -113,7 +121,7 @@ final class OldData {
         }
     }
 
-    /** Goes on where {@link #replace} was cut short between its two steps. */
+    /** Completes a {@link #replace} that was interrupted between its two renames. */
     static void finishReplacing(DataFolder folder) throws IOException {
         DataFolder made = besides(folder);
         if (Files.notExists(folder.root()) && JoinTicket.read(made).isPresent()) {
@@ -121,15 +129,15 @@ final class OldData {
         }
     }
 
-    /** For a person who wants the old data after all. */
+    /** Returns the shell command that moves the old data back. */
     static String wayBack(DataFolder folder, Path aside) {
         return "mv " + NodeNamed.quoted(aside.toString()) + (aside.startsWith(folder.root()) ? "/* " : " ")
                 + NodeNamed.quoted(folder.root().toString());
     }
 
     /**
-     * Moves the whole directory, and returns where it is now. Its lock goes along: whoever works on it, with or without
-     * a process id that is known here, has it.
+     * Moves the whole directory aside and returns its new location. Takes the directory lock, which detects any process
+     * that uses the directory, even one without a known PID.
      */
     static Path moveAside(DataFolder folder) throws IOException {
         if (InPlaceMove.isNeeded(folder.root())) {
@@ -173,7 +181,7 @@ final class OldData {
         }
     }
 
-    /** The first digits of the cluster's id, as people name it. */
+    /** Returns the cluster's short ID for messages. */
     private static String cluster(DataFolder folder) throws IOException {
         return folder.clusterId().map(StatusTable::shortId).orElse("unknown");
     }

@@ -16,14 +16,14 @@ import org.snakeyaml.engine.v2.api.Dump;
 import org.snakeyaml.engine.v2.api.DumpSettings;
 import org.snakeyaml.engine.v2.common.FlowStyle;
 
-/** Writes results for programs: each says of which version of these forms it is, and what kind of thing. */
+/** Writes machine-readable results. Each has an {@code apiVersion} and a {@code kind} field. */
 final class Output {
     private Output() {}
 
     /**
-     * {@code value} as JSON on one line, or as YAML.
+     * Writes {@code value} as one line of JSON or as YAML.
      *
-     * @param kind what it is; kept if it says so itself
+     * @param kind the value of the {@code kind} field, unless {@code value} has its own
      */
     static void machine(PrintWriter out, OutputForm form, String kind, Object value) {
         JsonObject whole = new JsonObject();
@@ -33,7 +33,7 @@ final class Output {
         out.println(machine(form, whole).stripTrailing());
     }
 
-    /** What a node answered, as JSON. */
+    /** Writes a node's JSON response in the requested format. */
     static void reply(PrintWriter out, OutputForm form, String kind, String reply) {
         machine(out, form, kind, Json.read(reply, JsonObject.class));
     }

@@ -1,12 +1,12 @@
 package io.quorlite.agent.cli;
 
-/** How a command shows its result. */
+/** The output formats of commands. */
 enum OutputForm {
     TABLE,
     WIDE,
     JSON,
     YAML,
-    /** Nothing but the names, or the one word, that a script goes on with. */
+    /** Only the names or the single value that a script needs. */
     QUIET;
 
     boolean isMachine() {

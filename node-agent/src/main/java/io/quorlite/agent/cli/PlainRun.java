@@ -16,9 +16,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The line that nearly every node is started with: {@code run}, options, and a value for each. It is read here and not
- * by picocli, which would stay in the node's memory with all that it knows of commands. Whatever is not as plain is left
- * to picocli, and so are mistakes.
+ * A minimal parser for the usual command line of a node: {@code run} followed by options with values. It avoids
+ * picocli, whose classes and command model would stay in the node's memory. Any other or invalid command line is left
+ * to picocli.
  */
 public final class PlainRun {
     private static final String DATA_DIR = "--data-dir";
@@ -26,13 +26,15 @@ public final class PlainRun {
     private static final String INITIAL_CLUSTER = "--initial-cluster";
     private static final String INITIAL_CLUSTER_TOKEN = "--initial-cluster-token";
 
-    /** Options of all commands that may come from the environment, and change what a node says. */
+    /**
+     * The global options that can be set in the environment and affect a node's output. If any is set, picocli is used.
+     */
     private static final List<String> OF_ALL_COMMANDS = List.of(
             "--endpoint", "--cacert", "--cert", "--key", "--output", "--timeout", "--no-color", "--verbose", "--yes");
 
     private PlainRun() {}
 
-    /** Runs the node that a plain line asks for, and returns its exit code; empty for any other line. */
+    /** Runs the node and returns its exit code if this class can parse the command line, otherwise returns empty. */
     public static Optional<Integer> execute(Map<String, String> environment, String... arguments) {
         NodeRun run = read(environment, arguments);
         if (run == null) {
@@ -51,7 +53,7 @@ public final class PlainRun {
         }
     }
 
-    /** Null where the line is not plain. */
+    /** Parses the command line, or returns null if it needs picocli. */
     static @Nullable NodeRun read(Map<String, String> environment, String... arguments) {
         if (arguments.length == 0
                 || !arguments[0].equals("run")

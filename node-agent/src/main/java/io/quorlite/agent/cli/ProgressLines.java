@@ -5,10 +5,7 @@ import java.io.PrintWriter;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/**
- * What a command that takes time says as it goes: lines for a person, or one JSON object for each step. Not
- * thread-safe.
- */
+/** Prints the progress of a long-running command, as text or as one JSON object per step. Not thread-safe. */
 final class ProgressLines {
     private static final int LABEL_WIDTH = 18;
     private static final long PLAIN_MILLIS = 5_000;
@@ -28,7 +25,7 @@ final class ProgressLines {
         this.out = out;
     }
 
-    /** A step is done: {@code ✔ label   text}. */
+    /** Reports a completed step as {@code ✔ label text}. */
     void done(String label, String text) {
         if (isSilent("done", label, text)) {
             return;
@@ -39,7 +36,10 @@ final class ProgressLines {
         out.flush();
     }
 
-    /** A step goes on: on a terminal one line that changes, else a line every five seconds. */
+    /**
+     * Reports a step in progress. On a terminal one line is updated in place; otherwise a line is printed every five
+     * seconds.
+     */
     void underWay(String phase, String text, long done, long total) {
         if (form.isMachine()) {
             if (due()) {
@@ -83,7 +83,7 @@ final class ProgressLines {
         return form == OutputForm.QUIET;
     }
 
-    /** The last word, for a person. */
+    /** Prints a line of text, unless the output is machine-readable or quiet. */
     void say(String text) {
         if (!form.isMachine() && form != OutputForm.QUIET) {
             endLine();
@@ -92,7 +92,7 @@ final class ProgressLines {
         }
     }
 
-    /** The result, for programs. */
+    /** Prints the result if the output is machine-readable. */
     void result(String kind, Object value) {
         if (form.isMachine()) {
             Output.machine(out, form, kind, value);

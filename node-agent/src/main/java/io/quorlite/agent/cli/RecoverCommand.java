@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code recover}: what is left when a majority of the voters is lost for good. */
+/** {@code recover}: disaster recovery after the quorum has been lost permanently. */
 @Command(
         name = "recover",
         description = "Makes a cluster of what is left when a majority of the voters is lost for good.",
@@ -53,7 +53,7 @@ final class RecoverCommand extends GroupCommand {
         return QuorumLoss.inspect(directory);
     }
 
-    /** Whether anybody answers there. */
+    /** Returns whether anything accepts TCP connections at the address. */
     static boolean listens(PeerAddress address) {
         try (Socket socket = new Socket()) {
             socket.connect(new InetSocketAddress(address.host(), address.port()), Math.toIntExact(CALL.toMillis()));
@@ -77,13 +77,13 @@ final class RecoverCommand extends GroupCommand {
                 out().print(table(List.of(replica)));
             }
             if (QuorumLoss.isKnownWrong(folder().root())) {
-                err().println(doubt(replica)); // also where the answer goes to a file
+                err().println(doubt(replica)); // on stderr, so it is seen even if stdout is redirected
             }
             return ExitCode.OK;
         }
     }
 
-    /** Of one that {@link QuorumLoss#isKnownWrong}. */
+    /** Returns the warning for a replica that is known to have diverged; see {@link QuorumLoss#isKnownWrong}. */
     private static String doubt(LogReach replica) {
         return "The data of " + replica.name()
                 + " is known to be wrong: most members had something else, and it was not"
@@ -157,7 +157,7 @@ final class RecoverCommand extends GroupCommand {
                         "To go on: node-agent recover force-single --i-accept-data-loss" + global.forThisNode());
             }
             if (folder.isInitialised()) {
-                new NodeStart(folder).requireOwner(); // before anything is changed
+                new NodeStart(folder).requireOwner(); // check before changing anything
             }
             recover(folder, own, position, progress);
             return ExitCode.OK;
@@ -174,7 +174,10 @@ final class RecoverCommand extends GroupCommand {
             return others;
         }
 
-        /** One that runs may have a leader, or be the better replica: both can be found out, so neither is guessed. */
+        /**
+         * Refuses the recovery if another member is running. That member may still have a quorum or a longer log, and
+         * both can be checked rather than guessed.
+         */
         private void requireNobodyRuns(DataFolder folder, LogPosition position, ProgressLines progress) {
             for (Member member : position.members()) {
                 if (member.id() != position.memberId()) {
@@ -204,7 +207,7 @@ final class RecoverCommand extends GroupCommand {
 
         private static @Nullable NodeStatus ask(DataFolder folder, Member member) {
             if (!Files.exists(folder.pki().resolve("node.crt"))) {
-                return null; // plain text: there is no admin port to ask
+                return null; // a plaintext cluster has no admin port
             }
             NodeSettings settings = NodeSettings.of(
                     Configuration.load(Map.of(), Map.of(), folder.config()), folder.root(), "", "quorlite-cluster");
@@ -219,7 +222,10 @@ final class RecoverCommand extends GroupCommand {
             }
         }
 
-        /** Who answers, but not to this node, whose certificate may have ended meanwhile, runs nevertheless. */
+        /**
+         * Refuses the recovery unless the member is really down. A member that rejects this node, for example for an
+         * expired certificate, is still running.
+         */
         private static void requireSilent(Member member, Refusal answer) {
             if (answer.exitCode() != ExitCode.UNREACHABLE || listens(member.peerAddress())) {
                 throw new Refusal(
@@ -241,7 +247,10 @@ final class RecoverCommand extends GroupCommand {
                     + " entries of its log." + unsure(own);
         }
 
-        /** A member that was killed has noted less than it knew. */
+        /**
+         * Returns a note on log entries that are not known to be committed. After a crash, a member's stored commit
+         * index lags behind the real one.
+         */
         private static String unsure(LogReach own) {
             if (own.committedIndex() >= own.lastIndex()) {
                 return "";
@@ -281,7 +290,10 @@ final class RecoverCommand extends GroupCommand {
             progress.result("Recovery", result);
         }
 
-        /** To be said also where the node does not start after it: from here on there may be two clusters. */
+        /**
+         * Returns the instructions for retiring the old members. They are printed before the node is started, because a
+         * split brain is possible even if the start fails.
+         */
         private static String toEndTheOldCluster(List<Member> leftBehind) {
             if (leftBehind.isEmpty()) {
                 return "The old cluster had no other members.";
@@ -300,7 +312,10 @@ final class RecoverCommand extends GroupCommand {
             return text.toString();
         }
 
-        /** They name the old cluster. The authority stays; from it the next start makes new ones. */
+        /**
+         * Moves the certificates aside, because they name the old cluster. The CA is kept and issues new ones at the
+         * next start.
+         */
         private static void retireCertificates(DataFolder folder, ProgressLines progress) throws IOException {
             if (!Files.isDirectory(folder.pki())) {
                 return;

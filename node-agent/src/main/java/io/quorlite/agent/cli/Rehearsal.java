@@ -26,20 +26,20 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A short life of nodes and commands in this JVM, for it to remember which classes they load: a node of its own with a
- * client, a cluster's first member, and a newcomer from its join to its role. The launcher has it done once for each
+ * The training run for the JVM's CDS archive or AOT cache. It runs a standalone node with a client, a cluster's first
+ * member, and a joining member, so that the JVM records the classes that they load. The launcher runs it once per
  * build, after which nodes and commands start in about half the time. The nodes stop when the JVM exits. Not
  * thread-safe.
  *
- * <p>The archive has classes in about the order in which they are loaded here, and of a process's memory it takes the
- * pages that the process touches. So a node comes first, with nothing in between that it does not need.
+ * <p>The archive stores classes roughly in load order, and only the pages that a process touches become resident. A
+ * node therefore runs first, so that its classes are not interleaved with others.
  */
 final class Rehearsal {
     private static final String HOST = "127.0.0.1";
     private static final int STEP_SECONDS = 60;
     private static final long LOOK_MILLIS = 20;
 
-    /** For what a node that nobody asks does in its first seconds. */
+    /** The idle time in which a new node's background tasks get to run. */
     private static final long REST_MILLIS = 2_000;
 
     private final Path directory;
@@ -47,9 +47,12 @@ final class Rehearsal {
     private final PrintWriter err;
 
     /**
-     * @param directory for the nodes' data; with a short path, as it holds Unix sockets
-     * @param nodesAlone has commands and clients live in processes of their own, of which this JVM remembers nothing
-     * @param err told what goes wrong; classes that are not remembered for it cost time, no more
+     * Creates the training run.
+     *
+     * @param directory the directory for the nodes' data; its path must be short, because it holds Unix sockets
+     * @param nodesAlone whether commands and clients run in separate processes, so that only the nodes' classes are
+     *     recorded
+     * @param err receives errors, which only make the archive less complete
      */
     Rehearsal(Path directory, boolean nodesAlone, PrintWriter err) {
         this.directory = directory;
@@ -58,8 +61,10 @@ final class Rehearsal {
     }
 
     /**
-     * @param rounds of ordinary calls to each node, for a JVM that also remembers what it has compiled
-     * @return false if a part failed, which does not keep the others from being remembered
+     * Runs the nodes in this JVM.
+     *
+     * @param rounds the rounds of typical calls to each node, for a JVM that also records compilation data
+     * @return false if a part failed; the other parts run regardless
      */
     boolean run(int rounds) throws InterruptedException {
         return attempt(() -> nodeOfItsOwn(rounds))
@@ -67,7 +72,7 @@ final class Rehearsal {
                 & attempt(() -> cluster(rounds));
     }
 
-    /** The same with nodes in processes of their own, of which this JVM remembers nothing. */
+    /** Runs only the commands in this JVM, and the nodes in separate processes. Returns false if a part failed. */
     boolean runCommands() throws InterruptedException {
         return attempt(this::commandsWithoutNode) & attempt(this::clusterOfProcesses);
     }
@@ -88,9 +93,7 @@ final class Rehearsal {
         }
     }
 
-    /**
-     * What commands have in common is loaded by one that asks a node that is not there, and by one that prints a table.
-     */
+    /** Loads the classes that commands share, by querying a nonexistent node and printing tables. */
     private void commandsWithoutNode() {
         PrintWriter nowhere = new PrintWriter(Writer.nullWriter());
         for (String line :
@@ -124,7 +127,7 @@ final class Rehearsal {
         }
     }
 
-    /** Has a node run, in a thread that ends with the JVM only, until it listens. */
+    /** Starts a node on a daemon thread and waits until it listens. */
     private Thread start(Host host) throws InterruptedException {
         Thread node = new Thread(() -> run(host), "run");
         node.setDaemon(true);
@@ -133,7 +136,7 @@ final class Rehearsal {
         return node;
     }
 
-    /** As the launcher has it, without a parser of commands. */
+    /** Runs a node as the launcher does, without picocli. */
     private void run(Host host) {
         NodeRun line = PlainRun.read(Map.of(), host.line("run"));
         if (line == null) {
@@ -180,7 +183,7 @@ final class Rehearsal {
         Host newcomer = new Host("newcomer");
         succeed(newcomer.line("join", token, "--no-start"));
         begin(newcomer);
-        succeed(newcomer.line("join", token)); // it finds the node running and waits for its role
+        succeed(newcomer.line("join", token)); // finds the node running and waits for its role
         for (Host member : List.of(first, newcomer)) {
             call(member, rounds, "--pki=" + new DataFolder(member.data()).pki());
         }
@@ -214,12 +217,12 @@ final class Rehearsal {
                 .strip();
     }
 
-    /** Has a node run until it serves. */
+    /** Starts a node and waits until it serves requests. */
     private void begin(Host host) throws InterruptedException {
         Thread node = start(host);
         String[] ready = {"status", "--wait", "ready", "--data-dir", host.data().toString()};
         long deadlineNanos = deadline();
-        while (execute(new StringWriter(), ready) == ExitCode.UNREACHABLE.number()) { // not at all yet
+        while (execute(new StringWriter(), ready) == ExitCode.UNREACHABLE.number()) { // the admin socket is not up yet
             requireLife(node, deadlineNanos, "nobody answers in " + host.data());
             TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
         }
@@ -259,10 +262,7 @@ final class Rehearsal {
         return CommandLines.execute(Map.of(), parser -> parser.setOut(out).setErr(err), words);
     }
 
-    /**
-     * Where a node is to have its data and ports; all is given as options, which count more than what is in the
-     * environment.
-     */
+    /** The data directory and ports of one node. They are passed as options, which override the environment. */
     private final class Host {
         private final Map<Key, String> settings = new EnumMap<>(Key.class);
         private final int clientPort = freePort();
@@ -290,7 +290,7 @@ final class Rehearsal {
             return settings;
         }
 
-        /** A command with its settings as options. */
+        /** Returns {@code command} followed by this node's settings as options. */
         String[] line(String... command) {
             List<String> line = new ArrayList<>(List.of(command));
             settings.forEach((key, value) -> line.addAll(List.of(key.option(), value)));

@@ -13,7 +13,7 @@ import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code reset}: this host has no node any more. What it had is moved aside, not deleted. */
+/** {@code reset}: removes the node from this host. Its data is moved aside, not deleted. */
 @Command(
         name = "reset",
         description = "Stops this node and moves its data directory aside, so that init or join can begin anew.")
@@ -58,7 +58,7 @@ final class ResetCommand extends AgentCommand {
         return ExitCode.OK;
     }
 
-    /** A member that is wiped is missed by the others, who were not asked. */
+    /** Refuses to reset a member of a larger cluster, because the other members would still count on it. */
     private void requireAlone() {
         ClusterStatus cluster;
         try {

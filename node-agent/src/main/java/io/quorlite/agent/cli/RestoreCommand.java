@@ -37,7 +37,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code restore}: the data of a backup, in the cluster that runs or in a new one. */
+/** {@code restore}: loads a backup into the running cluster, or creates a new cluster from it. */
 @Command(
         name = "restore",
         description = {
@@ -99,7 +99,7 @@ final class RestoreCommand extends AgentCommand {
     @Mixin
     final ConfigOptions options = new ConfigOptions();
 
-    /** The backup without its encryption. */
+    /** The backup, decrypted if necessary. */
     @SuppressWarnings("NullAway.Init") // execute sets it first
     private DecryptedFile decrypted;
 
@@ -128,7 +128,7 @@ final class RestoreCommand extends AgentCommand {
             return restoreRunning(folder);
         }
         if (!dryRun) {
-            RestoredFolder.finishReplacing(folder); // for the settings in it
+            RestoredFolder.finishReplacing(folder); // the directory's settings are needed below
         }
         VerifiedFile verified = dryRun ? VerifiedFile.of(decrypted.file()) : null;
         BackupFacts facts;
@@ -170,7 +170,7 @@ final class RestoreCommand extends AgentCommand {
     }
 
     private ExitCode restoreRunning(DataFolder folder) throws IOException, InterruptedException {
-        var unused = given(folder); // refuses settings: a node that runs has its own
+        var unused = given(folder); // rejects setting options: a running node keeps its own
         return new ClusterRestore(this, file, decrypted.file())
                 .run(
                         dryRun,
@@ -212,7 +212,7 @@ final class RestoreCommand extends AgentCommand {
         return given;
     }
 
-    /** 0 where that cannot be read, or there is none. */
+    /** Returns the revision of the existing data, or 0 if there is none or it is unreadable. */
     private static long oldRevision(DataFolder folder) {
         if (!folder.hasData()) {
             return 0;
@@ -224,7 +224,10 @@ final class RestoreCommand extends AgentCommand {
         }
     }
 
-    /** By the data; where that cannot be read, which may be why there is a backup to restore, by the node's own notes. */
+    /**
+     * Returns the other members of the old cluster. Falls back to the node's {@code peers} file if the data is
+     * unreadable, which may be the reason for the restore.
+     */
     private static List<Member> others(DataFolder folder) {
         if (!folder.hasData()) {
             return List.of();
@@ -239,7 +242,10 @@ final class RestoreCommand extends AgentCommand {
         }
     }
 
-    /** Two clusters with the same keys would both take writes. */
+    /**
+     * Refuses the restore if another old member is running, because two clusters would then accept writes for the same
+     * keys.
+     */
     private void requireStopped(List<Member> others) {
         for (Member other : others) {
             if (RecoverCommand.listens(other.peerAddress())) {

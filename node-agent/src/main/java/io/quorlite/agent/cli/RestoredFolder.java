@@ -18,18 +18,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The data directory of a node that gets other data. Where there is some it is made beside the old one, and takes its
- * place when it is whole; so an old one is there until then, and aside afterwards.
+ * Builds the data directory of a restored node. If a directory exists, the new one is built next to it and replaces it
+ * only when complete. The old one is then kept aside.
  */
 final class RestoredFolder {
-    /** Who makes the data in a directory. */
+    /** A callback that creates the data in the new directory. */
     interface Data {
         void make(NodeSettings settings) throws IOException;
     }
 
     private final DataFolder folder;
     private final DataFolder made;
-    private final @Nullable NodeSetup setup; // null where the settings are there already
+    private final @Nullable NodeSetup setup; // null if the node already has a configuration
 
     private RestoredFolder(DataFolder folder, DataFolder made, @Nullable NodeSetup setup) {
         this.folder = folder;
@@ -37,7 +37,11 @@ final class RestoredFolder {
         this.setup = setup;
     }
 
-    /** @param given settings, for a node that has none */
+    /**
+     * Plans the restore of a directory.
+     *
+     * @param given the settings for a node that has no configuration yet
+     */
     static RestoredFolder of(DataFolder folder, Map<Key, String> given) throws IOException {
         boolean replaces = folder.hasData() || folder.isInitialised();
 
@@ -55,8 +59,8 @@ final class RestoredFolder {
     }
 
     /**
-     * Goes on where a restoration was cut short after the old directory had been moved aside. With nothing in its place
-     * the host's service would begin with an empty store.
+     * Completes a restore that was interrupted after the old directory was moved aside. Otherwise the host's service
+     * would start with an empty store.
      */
     static void finishReplacing(DataFolder folder) throws IOException {
         OldData.finishInPlace(folder);
@@ -85,14 +89,14 @@ final class RestoredFolder {
     }
 
     /**
-     * Makes the directory, or leaves things as they were.
+     * Builds the new directory and puts it in place. On failure the previous state is kept.
      *
-     * @return where the old one is now; null where there was none
+     * @return the old data's new location, or null if there was none
      */
     @Nullable Path make(Data data) throws IOException {
         NodeSettings settings = settings();
         if (replacesData()) {
-            delete(made.root(), List.of()); // what an interrupted attempt left
+            delete(made.root(), List.of()); // leftovers of an interrupted attempt
         }
         boolean existed = Files.exists(made.root());
         List<Path> before = entries(made.root());
@@ -115,7 +119,7 @@ final class RestoredFolder {
         } finally {
             if (!done
                     && !InPlaceMove.isInterrupted(
-                            folder.root())) { // else the next command needs the new data to finish
+                            folder.root())) { // an interrupted move still needs the new data
                 delete(made.root(), before);
                 if (!existed) {
                     Files.deleteIfExists(made.root());
@@ -135,7 +139,9 @@ final class RestoredFolder {
         Files.copy(folder.config(), made.config());
     }
 
-    /** Root restores what a service's account runs. */
+    /**
+     * Gives the new files the old directory's owner and group, because root may be restoring a service account's node.
+     */
     private void giveToOwner() throws IOException {
         PosixFileAttributes old = Files.readAttributes(folder.root(), PosixFileAttributes.class);
         if (old.owner().equals(Files.getOwner(made.root()))) {
@@ -159,7 +165,7 @@ final class RestoredFolder {
         }
     }
 
-    /** Deletes what this has made: all in {@code directory} but what was there before. */
+    /** Deletes the entries of {@code directory} that are not in {@code before}. */
     private static void delete(Path directory, List<Path> before) throws IOException {
         for (Path entry : entries(directory)) {
             if (!before.contains(entry)) {

@@ -5,7 +5,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code run}: the node in the foreground, until it is told to stop. */
+/** {@code run}: runs the node in the foreground until it is stopped. */
 @Command(
         name = "run",
         description = "Runs a node in the foreground until it is stopped (Ctrl-C or SIGTERM).",
@@ -38,7 +38,7 @@ final class RunCommand extends AgentCommand {
             description = "Tells apart clusters made of the same names and addresses (default: ${DEFAULT-VALUE}).")
     String initialClusterToken = "";
 
-    /** A node that was stopped has done its work, and is not to be started again for a line that is missing. */
+    /** Returns false: lost output must not turn a clean stop into a failure, which a supervisor would restart. */
     @Override
     boolean needsOutput() {
         return false;

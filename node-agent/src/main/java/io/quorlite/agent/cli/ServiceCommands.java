@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code install} and {@code uninstall}: the node as a service of the host. */
+/** {@code install} and {@code uninstall}: manage the node's systemd or OpenRC service. */
 final class ServiceCommands {
     private ServiceCommands() {}
 

@@ -10,13 +10,17 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a line says that a node's settings are.
+ * The configuration sources that a command line specifies.
  *
- * @param config the file that it names
- * @param given on the line itself; a value from the environment is the configuration's to find
+ * @param config the {@code --config} file, or null for the default
+ * @param given the settings on the command line itself; environment variables are read later by {@code Configuration}
  */
 record SettingsSource(@Nullable Path config, Map<Key, String> given) {
-    /** @param warnings null to keep them */
+    /**
+     * Loads the configuration.
+     *
+     * @param warnings the destination of warnings, or null to suppress them
+     */
     Configuration load(DataFolder folder, @Nullable PrintWriter warnings) {
         if (config != null && warnings != null && Files.notExists(config)) {
             warnings.println("WARNING: there is no file " + config + "; the defaults are used");
@@ -25,7 +29,10 @@ record SettingsSource(@Nullable Path config, Map<Key, String> given) {
         return Configuration.load(given, System.getenv(), config == null ? folder.config() : config);
     }
 
-    /** The directory that an option names, or the file that was given; else {@code otherwise}. */
+    /**
+     * Returns {@code named} if it is not null, or else the data directory in the {@code --config} file, or else
+     * {@code otherwise}.
+     */
     Path dataDirectory(@Nullable Path named, Path otherwise) {
         if (named != null) {
             return named;

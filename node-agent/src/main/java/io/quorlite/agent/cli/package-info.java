@@ -1,4 +1,4 @@
-/** The commands and what a terminal shows of them. */
+/** The {@code node-agent} commands and their terminal output. */
 @NullMarked
 package io.quorlite.agent.cli;
 
