@@ -22,7 +22,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code sql}: statements for a database of the cluster, and questions to what is stored as keys. */
+/** {@code sql}: an SQL shell for a replicated database, or for read-only queries over the key space. */
 @Command(
         name = "sql",
         description = {
@@ -118,7 +118,10 @@ final class SqlCommand extends AgentCommand {
         return ClusterDatabase.open(this, chosen, create);
     }
 
-    /** What is typed comes before what the environment says. */
+    /**
+     * Returns the chosen database's name, or null if there is none. The command line takes precedence over the
+     * environment.
+     */
     private @Nullable String chosen() {
         boolean typed = spec.commandLine().getParseResult().hasMatchedOption("--database");
         if (typed && name != null) {
@@ -127,7 +130,10 @@ final class SqlCommand extends AgentCommand {
         return name != null || kv && !typed ? name : database;
     }
 
-    /** What opens a database, in a line to be typed: one may be called as a command here. */
+    /**
+     * Returns the arguments that open a database in a suggested command. A name that equals a subcommand needs
+     * {@code --database}.
+     */
     static String opening(AgentCommand command, String name) {
         CommandSpec own = command.spec;
         CommandSpec sql = own.userObject() instanceof SqlCommand ? own : own.parent();
@@ -141,7 +147,7 @@ final class SqlCommand extends AgentCommand {
                     ? "There is none yet. To make one: node-agent sql --create NAME" + global.forThisNode()
                     : "There is: " + String.join(", ", names);
         } catch (Refusal e) {
-            return ""; // nobody can be asked
+            return ""; // the node is unreachable
         }
     }
 
@@ -166,7 +172,7 @@ final class SqlCommand extends AgentCommand {
         }
     }
 
-    /** As XDG has it. */
+    /** Returns the path of the history file, following the XDG base directory specification. */
     static Path historyFile(Map<String, String> environment) {
         String state = environment.getOrDefault("XDG_STATE_HOME", "");
         Path directory = state.isEmpty() ? Path.of(System.getProperty("user.home"), ".local", "state") : Path.of(state);

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code status}: the cluster on one screen. */
+/** {@code status}: shows the cluster's status on one screen. */
 @Command(
         name = "status",
         description =
@@ -22,14 +22,14 @@ final class StatusCommand extends AgentCommand {
     private static final Duration CALL = Duration.ofSeconds(10);
     private static final long WAIT_LOOK_MILLIS = 100;
     private static final long WATCH_MILLIS = 2_000;
-    /** How long an election is waited for: some of them, as votes may split. */
+    /** How long to wait for a leader election. It allows for several rounds, because votes may split. */
     private static final Duration ELECTION = Duration.ofSeconds(5);
 
     /** What {@code --wait} waits for. */
     enum Wait {
-        /** This node serves. */
+        /** This node serves requests. */
         READY,
-        /** The cluster tolerates a failure, and nothing is missing. */
+        /** The cluster tolerates a failure and is not degraded. */
         HA
     }
 
@@ -62,7 +62,7 @@ final class StatusCommand extends AgentCommand {
                 last = show(client.get("/v1/status", ClusterStatus.class, CALL));
             } catch (Refusal e) {
                 last = e.exitCode();
-                out().println(e.text()); // it may come back: that is what is waited for
+                out().println(e.text()); // keep watching: the node may come back
             }
             long leftMillis = limit.minusNanos(System.nanoTime() - startNanos).toMillis();
             if (isUnread() || leftMillis <= 0) {
@@ -72,7 +72,10 @@ final class StatusCommand extends AgentCommand {
         }
     }
 
-    /** An election is over in a moment, and then there is more to say than that there is one. */
+    /**
+     * Fetches the status, waiting briefly if an election is in progress, because the status is more informative
+     * afterwards.
+     */
     private ClusterStatus settled(AdminClient client) throws InterruptedException {
         Duration given = timeout(ELECTION);
         long limitNanos = (given.compareTo(ELECTION) < 0 ? given : ELECTION).toNanos();

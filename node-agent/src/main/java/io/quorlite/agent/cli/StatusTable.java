@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A cluster's status as a person reads it. Pure. */
+/** Renders the cluster's status as text. Does no I/O. */
 final class StatusTable {
     private static final int DATABASES_SHOWN = 10;
 
@@ -43,7 +43,7 @@ final class StatusTable {
         return text.toString();
     }
 
-    /** On one line where it fits, else on two. */
+    /** Renders the summary on one line if it fits, otherwise on two. */
     private static String headline(ClusterStatus status, Colours colours) {
         String first = "CLUSTER " + shortId(status.clusterId()) + "   ";
         String second = "revision " + status.revision() + "   db " + Sizes.words(status.dbSizeBytes()) + " of "
@@ -62,7 +62,10 @@ final class StatusTable {
                 + (alarms.isEmpty() ? "" : "   " + colours.red(alarms));
     }
 
-    /** Nothing where there is none: a cluster makes its first some minutes after its start. */
+    /**
+     * Returns the age of the last backup, or an empty string if there is none. A new cluster makes its first backup
+     * only after a few minutes.
+     */
     private static String lastBackup(@Nullable BackupStatus backup) {
         String age = backup == null ? null : backup.age();
         return age == null ? "" : "   last backup " + age + " ago";
@@ -76,7 +79,7 @@ final class StatusTable {
         return colours.yellow("HA no") + " (" + whyNot(status) + ")";
     }
 
-    /** Why the cluster is not highly available, honestly also for two. */
+    /** Explains why the cluster is not highly available. Two voters, for example, tolerate no failure. */
     static String whyNot(ClusterStatus status) {
         ClusterStatus.Quorum quorum = status.quorum();
         int voters = quorum.voters();
@@ -101,14 +104,14 @@ final class StatusTable {
         return voters + (voters == 1 ? " voter tolerates" : " voters tolerate") + " 0 failures";
     }
 
-    /** What makes it highly available; to follow {@link #whyNot}. */
+    /** Returns the advice on how to reach high availability, to print after {@link #whyNot}. */
     static String wayToAvailability(ClusterStatus status, Path dataDirectory) {
         boolean tooFew = status.quorum().voters() < 3
                 && status.quorum().healthy() == status.quorum().voters();
         return tooFew ? "Add one more node." : "See: node-agent status --data-dir " + dataDirectory;
     }
 
-    /** As people say it: the first eight digits in two halves. */
+    /** Abbreviates a cluster ID to its first eight hex digits, as {@code xxxx-xxxx}. */
     static String shortId(String clusterId) {
         return clusterId.length() < 8 ? clusterId : clusterId.substring(0, 4) + "-" + clusterId.substring(4, 8);
     }
@@ -166,7 +169,10 @@ final class StatusTable {
         return table.toString();
     }
 
-    /** All of a few; of many those that something is wrong with, and how many there are. What all take where that has an end. */
+    /**
+     * Renders the table of SQL databases. If there are many, lists only the unhealthy ones and a total. If there is a
+     * quota, the total includes it.
+     */
     private static String databases(@Nullable List<DatabaseSummary> databases, @Nullable SqlRoom room, boolean wide) {
         if (databases == null) {
             return "";

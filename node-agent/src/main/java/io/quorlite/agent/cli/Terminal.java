@@ -3,24 +3,30 @@ package io.quorlite.agent.cli;
 import java.nio.charset.Charset;
 import java.util.Locale;
 
-/** What the terminal can show. */
+/** The capabilities of the terminal. */
 final class Terminal {
     private Terminal() {}
 
     /**
-     * Whether a person sees the output as it comes. The launcher sees to it that there is a console only then, on JDK
-     * 22 to 24 as well.
+     * Returns whether input and output are an interactive terminal. The launcher ensures that {@code System.console()}
+     * is null otherwise, even on JDK 22 to 24.
      */
     static boolean isInteractive() {
         return System.console() != null && !"dumb".equals(System.getenv("TERM"));
     }
 
-    /** Whether the output is shown by one, also where the input is a file's or a pipe's: the launcher knows. */
+    /**
+     * Returns whether standard output is a terminal, even if input is redirected. The launcher reports this in a system
+     * property.
+     */
     static boolean hasOutput() {
         return System.console() != null || "true".equals(System.getProperty("node.agent.terminal"));
     }
 
-    /** Whether symbols beyond ASCII come out as such. The launcher may have chosen the locale, and then says so. */
+    /**
+     * Returns whether the terminal can display non-ASCII symbols. If the launcher has overridden the locale, it
+     * disables them with a system property.
+     */
     static boolean hasSymbols() {
         if ("false".equals(System.getProperty("node.agent.symbols"))) {
             return false;

@@ -4,12 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Columns as wide as their widest cell, two blanks between. What the last one has to say goes on below itself where a line
- * would be too long for a terminal. Not thread-safe.
+ * A text table whose columns are as wide as their widest cell and separated by two spaces. The last column wraps at the
+ * terminal width. Not thread-safe.
  */
 final class TextTable {
     static final int WIDTH = 80;
-    /** Narrower, a last column is read more easily when it runs on. */
+    /** The narrowest last column that is still wrapped. A narrower one is easier to read if it overflows. */
     private static final int LAST_WIDTH_MIN = 20;
 
     private final List<String[]> rows = new ArrayList<>();
@@ -46,7 +46,7 @@ final class TextTable {
         return text.toString();
     }
 
-    /** Broken between words. */
+    /** Wraps a cell at spaces. */
     private static List<String> parts(String cell, int width) {
         List<String> parts = new ArrayList<>();
         String rest = cell;

@@ -19,7 +19,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code add-node} and {@code token}: what lets a new node in. */
+/** {@code add-node} and {@code token}: create and manage join tokens. */
 final class TokenCommands {
     private static final Duration LIMIT = Duration.ofSeconds(30);
 
@@ -92,7 +92,7 @@ final class TokenCommands {
             subcommands = {ListTokens.class, Inspect.class, Revoke.class})
     static final class Token extends GroupCommand {}
 
-    /** As the node shows it. */
+    /** A token as the admin API lists it. */
     record Shown(
             String id,
             String role,

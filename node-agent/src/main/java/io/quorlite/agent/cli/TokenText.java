@@ -5,9 +5,12 @@ import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.agent.token.JoinToken;
 import io.quorlite.agent.token.MalformedTokenException;
 
-/** Reads tokens as people paste them. */
+/** Parses join tokens, tolerating the artifacts of copy and paste. */
 final class TokenText {
-    /** Quotes, as typed or as a text program makes them, and what copying leaves unseen: no token has any of them. */
+    /**
+     * Characters that are removed because no token contains them: plain and typographic quotes, angle brackets, and
+     * invisible characters.
+     */
     private static final String AROUND =
             "[\"'`<>\\u2018-\\u201f\\u00ab\\u00bb\\u200b-\\u200f\\u2060\\u00a0\\u00ad\\ufeff]";
 

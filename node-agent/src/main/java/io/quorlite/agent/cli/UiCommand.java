@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code ui}: the status page for a browser, which has no certificate for the admin port. */
+/** {@code ui}: serves the status page locally, because a browser has no certificate for the admin port. */
 @Command(
         name = "ui",
         description =

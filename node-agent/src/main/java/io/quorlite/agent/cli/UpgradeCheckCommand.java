@@ -29,7 +29,7 @@ import picocli.CommandLine.Command;
 final class UpgradeCheckCommand extends AgentCommand {
     private static final Duration CALL = Duration.ofSeconds(15);
 
-    /** What a node answers of its settings. */
+    /** The node's response to {@code GET /v1/config}. */
     private record Settings(List<Shown> settings) {
         record Shown(String key, String value, String origin) {}
     }
@@ -61,7 +61,7 @@ final class UpgradeCheckCommand extends AgentCommand {
                 former.put(shown.key(), shown.value());
             }
         }
-        // Also refuses what this program cannot use.
+        // Loading also rejects settings that this version cannot use.
         Configuration configuration = Configuration.load(Map.of(), System.getenv(), folder.config());
         Map<String, String> now = new TreeMap<>();
         for (Key key : Key.values()) {

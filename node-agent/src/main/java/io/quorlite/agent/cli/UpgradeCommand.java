@@ -25,7 +25,9 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code upgrade}: the cluster's nodes get this program, one after the other, and can go back until it is finalized. */
+/**
+ * {@code upgrade}: performs a rolling upgrade to this binary's version. It can be rolled back until it is finalized.
+ */
 @Command(
         name = "upgrade",
         description = {
@@ -108,7 +110,7 @@ final class UpgradeCommand extends AgentCommand {
         return member.version() == null ? "?" : member.version();
     }
 
-    /** A command that changes the program of this host's node. */
+    /** The base class of the commands that switch the local node to another binary. */
     abstract static class Changing extends AgentCommand {
         private static final Duration START_MAX = Duration.ofMinutes(5);
         private static final Duration TURN_MAX = Duration.ofMinutes(30);
@@ -147,7 +149,7 @@ final class UpgradeCommand extends AgentCommand {
             return ExitCode.OK;
         }
 
-        /** As far as it answers at once: the change is made. */
+        /** Shows the members' versions on a best-effort basis, because the local change has already succeeded. */
         private void showCluster(NodeUpgrade.Done done) {
             try {
                 ClusterStatus status = Connection.local(this).get("/v1/status", ClusterStatus.class, CALL);
@@ -183,7 +185,7 @@ final class UpgradeCommand extends AgentCommand {
     static final class Run extends Changing {
         @Override
         NodeUpgrade.Done change(NodeUpgrade node) throws Exception {
-            if (folder().isInitialised()) { // what cannot be used is told before anything is stopped
+            if (folder().isInitialised()) { // validate the configuration before stopping the node
                 Configuration configuration = Configuration.load(Map.of(), System.getenv(), folder().config());
                 var unused = NodeSettings.of(configuration, folder().root(), "", "");
             }

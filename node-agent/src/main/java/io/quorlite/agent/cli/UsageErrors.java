@@ -17,11 +17,11 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /**
- * What is said of a command line that cannot be understood. Whoever follows a suggestion may not know what it does: none
- * takes anything away.
+ * Reports invalid command lines, with suggestions. Destructive commands and options are never suggested, because users
+ * may follow a suggestion without knowing what it does.
  */
 final class UsageErrors implements CommandLine.IParameterExceptionHandler {
-    /** Those that only look, begin something or take nothing away; whatever is not among them is never suggested. */
+    /** The non-destructive commands. Only these are suggested. */
     private static final Set<String> HARMLESS = Set.of(
             "init",
             "add-node",
@@ -61,7 +61,7 @@ final class UsageErrors implements CommandLine.IParameterExceptionHandler {
             "sql",
             "docs");
 
-    /** What other programs call them. */
+    /** Command names from other tools, with their equivalents here. */
     private static final Map<String, String> ELSEWHERE = Map.ofEntries(
             Map.entry("nodes", "members"),
             Map.entry("node", "members"),
@@ -129,7 +129,10 @@ final class UsageErrors implements CommandLine.IParameterExceptionHandler {
         return known.isEmpty() ? Optional.empty() : Optional.of(String.join(", ", known));
     }
 
-    /** The options may not have been read yet when the line turned out to be wrong. */
+    /**
+     * Returns whether the raw arguments request JSON or YAML output. Parsing may have failed before it reached that
+     * option.
+     */
     private static boolean asksForJson(String[] arguments) {
         String line = " " + String.join(" ", arguments).toLowerCase(Locale.ROOT) + " ";
         return Arrays.stream(OutputForm.values())

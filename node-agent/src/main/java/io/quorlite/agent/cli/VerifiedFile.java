@@ -11,17 +11,20 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a file with a cluster's data is, after all of it was read: a backup, or a snapshot of etcd.
+ * The description of a backup or etcd snapshot that has been read completely and verified.
  *
- * @param content for people
- * @param databases the names of the SQL databases in it
- *
- * @param fields the same for programs
+ * @param content a summary for display
+ * @param databases the names of the SQL databases in the file
+ * @param fields the summary for machine-readable output
  */
 record VerifiedFile(
         long revision, String content, List<String> databases, long bytes, String sha256, Map<String, Object> fields) {
 
-    /** @throws Refusal if it is damaged, or neither of them */
+    /**
+     * Verifies a file.
+     *
+     * @throws Refusal if the file is corrupt, or is neither a backup nor an etcd snapshot
+     */
     static VerifiedFile of(Path file) throws IOException {
         BackupCommand.requireFile(file);
         try {
@@ -56,7 +59,11 @@ record VerifiedFile(
                 fields);
     }
 
-    /** @param named where the file is, or is about to be */
+    /**
+     * Returns the fields for machine-readable output.
+     *
+     * @param named the path to report, which may be the file's future location
+     */
     Map<String, Object> fields(Path named) {
         Map<String, Object> all = new LinkedHashMap<>(fields);
         all.put("file", named.toString());

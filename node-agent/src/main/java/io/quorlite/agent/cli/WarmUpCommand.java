@@ -13,7 +13,10 @@ import org.sqlite.util.LibraryLoaderUtil;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** The launcher's: see there. */
+/**
+ * {@code warm-up}: a hidden command with which the launcher performs the training run for the JVM's CDS archive or AOT
+ * cache.
+ */
 @Command(
         name = "warm-up",
         hidden = true,
@@ -66,8 +69,8 @@ final class WarmUpCommand extends AgentCommand {
     }
 
     /**
-     * Out of the driver's archive, from where the driver would copy it at each start, after asking another process for
-     * the system's name.
+     * Extracts SQLite's native library from the driver's JAR. Otherwise the driver would extract it at every start,
+     * after spawning a process to detect the platform.
      */
     private static void copySqliteLibrary(Path directory) throws IOException {
         String name = LibraryLoaderUtil.getNativeLibName();

@@ -8,11 +8,11 @@ import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reads addresses as people write them. */
+/** Parses and validates addresses from the command line and the configuration. */
 public final class Addresses {
     private Addresses() {}
 
-    /** {@code host:port}, with or without {@code http://} before it. */
+    /** Parses {@code host:port}, with an optional {@code http://} prefix. */
     public static PeerAddress parse(String option, String text) {
         String bare = text.startsWith("http://") ? text.substring("http://".length()) : text;
         if (bare.startsWith("https://")) {
@@ -30,7 +30,8 @@ public final class Addresses {
     }
 
     /**
-     * Refuses to serve plain text where others could read along. A name counts as what it resolves to, all of it.
+     * Refuses a non-loopback address for plaintext traffic. A host name is accepted only if all its addresses are
+     * loopback.
      */
     public static void requireLoopback(String option, PeerAddress address) {
         try {
@@ -49,7 +50,7 @@ public final class Addresses {
         }
     }
 
-    /** {@code n1=host:port,n2=host:port,…}; every name and every address once. */
+    /** Parses {@code n1=host:port,n2=host:port,…}. Names and addresses must be unique. */
     public static List<NamedPeer> parseCluster(String text) {
         List<NamedPeer> peers = new ArrayList<>();
         for (String item : text.split(",", -1)) {
@@ -75,6 +76,6 @@ public final class Addresses {
         return peers;
     }
 
-    /** A member as the command line names it; its id follows from the whole list. */
+    /** A member in {@code --initial-cluster}. Its ID is derived from the whole list. */
     public record NamedPeer(String name, PeerAddress address) {}
 }

@@ -28,15 +28,17 @@ import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 public final class ConfigFiles {
     private static final Pattern DROP_IN = Pattern.compile("(?i).*\\.ya?ml");
 
-    /** Those that look like a blank and are none to YAML: copied from a web page, say. */
+    /**
+     * Unicode spaces that YAML does not treat as whitespace. They appear, for example, in text copied from web pages.
+     */
     private static final Pattern BLANKS = Pattern.compile("[\\u00a0\\u2007\\u202f\\u3000]");
 
     private ConfigFiles() {}
 
-    /** {@code file} and its drop-ins, in the order in which they override each other, as far as they exist. */
+    /** Returns {@code file}, if it exists, and its drop-ins. Later files override earlier ones. */
     static List<Path> of(Path file) {
         List<Path> files = new ArrayList<>();
-        if (!Files.notExists(file)) { // one that may not be seen is refused when it is read
+        if (!Files.notExists(file)) { // an inaccessible file fails later, when it is read
             files.add(file);
         }
         Path dropIns = file.resolveSibling("config.d");
@@ -115,12 +117,12 @@ public final class ConfigFiles {
                 "");
     }
 
-    /** The drop-in that {@code config set} keeps, beside others: what a person wrote is left as it is. */
+    /** Returns the drop-in file that {@code config set} writes, so that manually edited files stay untouched. */
     public static Path dropInOfSet(Path file) {
         return file.resolveSibling("config.d").resolve("90-set.yaml");
     }
 
-    /** Adds to what was set before. */
+    /** Merges {@code values} into the drop-in file of {@code config set}. */
     public static void set(Path file, Map<Key, String> values) throws IOException {
         Path dropIn = dropInOfSet(file);
         Files.createDirectories(dropIn.toAbsolutePath().getParent());
@@ -132,12 +134,16 @@ public final class ConfigFiles {
         DurableFile.replace(dropIn, write(all));
     }
 
-    /** @throws Refusal with the nearest where there is none with this path */
+    /**
+     * Returns the key with the given path.
+     *
+     * @throws Refusal if there is none; the message suggests the closest key
+     */
     public static Key key(String path) {
         return Key.ofPath(path).orElseThrow(() -> unknown("config set", path));
     }
 
-    /** A file with these values, in the order of the keys. */
+    /** Renders the values as YAML, in key order. */
     public static String write(Map<Key, String> values) {
         Map<String, Object> document = new java.util.LinkedHashMap<>();
         new TreeMap<>(values).forEach((key, text) -> {
@@ -147,7 +153,7 @@ public final class ConfigFiles {
             } else {
                 Object section = document.computeIfAbsent(
                         key.path().substring(0, dot), name -> new java.util.LinkedHashMap<String, Object>());
-                @SuppressWarnings("unchecked") // made above
+                @SuppressWarnings("unchecked") // created just above
                 Map<String, Object> entries = (Map<String, Object>) section;
                 entries.put(key.path().substring(dot + 1), value(key, text));
             }
@@ -157,7 +163,7 @@ public final class ConfigFiles {
         return new Dump(settings).dumpToString(document);
     }
 
-    /** A file with the defaults, each with what it is for. */
+    /** Renders a YAML file with all defaults and their descriptions. */
     public static String template() {
         StringBuilder text = new StringBuilder();
         String section = "";

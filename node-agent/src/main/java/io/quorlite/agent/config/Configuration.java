@@ -11,10 +11,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** All settings of a node, each with its origin. Immutable; values are looked at when they are asked for. */
+/** All settings of a node, each with its origin. Immutable. Values are validated when they are read. */
 public final class Configuration {
     public static final String API_VERSION = "node-agent/v1";
-    /** The name of the file in the data directory, and of the directory of drop-ins beside it. */
+    /** The name of the configuration file in the data directory. */
     public static final String FILE = "config.yaml";
 
     private final Map<Key, Setting> settings;
@@ -24,12 +24,13 @@ public final class Configuration {
     }
 
     /**
-     * Collects them; the first that has a key wins: options, environment, drop-ins (the last by name first), file,
-     * defaults.
+     * Loads the configuration. In descending precedence, the sources are: options, environment, drop-ins (later names
+     * first), the file, and defaults.
      *
-     * @param options by key, what the command line gave
-     * @param file which need not exist; its drop-ins are in {@code config.d} beside it
-     * @throws Refusal where a file cannot be read, or has a key that is not known
+     * @param options the settings from the command line
+     * @param file the configuration file, which need not exist; its drop-ins are in the sibling directory
+     *     {@code config.d}
+     * @throws Refusal if a file is unreadable or has an unknown key
      */
     public static Configuration load(Map<Key, String> options, Map<String, String> environment, Path file) {
         EnumMap<Key, Setting> settings = new EnumMap<>(Key.class);
@@ -66,7 +67,7 @@ public final class Configuration {
         return get(key).text();
     }
 
-    /** The value, or what {@code otherwise} gives where nobody set one. */
+    /** Returns the value, or the result of {@code otherwise} if the value is blank. */
     public String text(Key key, Supplier<String> otherwise) {
         String text = text(key);
         return text.isBlank() ? otherwise.get() : text;
@@ -80,9 +81,9 @@ public final class Configuration {
     }
 
     /**
-     * Returns the one of {@code choices} that the setting names, in any letter case.
+     * Returns the element of {@code choices} that the setting equals, ignoring case.
      *
-     * @param choices at least two, in lower case
+     * @param choices at least two values, in lower case
      * @throws Refusal if the setting has another value
      */
     public String choice(Key key, String... choices) {
@@ -97,26 +98,38 @@ public final class Configuration {
         return value;
     }
 
-    /** @throws Refusal if the level is unknown */
+    /**
+     * Returns the log level in lower case.
+     *
+     * @throws Refusal if the level is unknown
+     */
     public String logLevel() {
         return choice(Key.LOG_LEVEL, "error", "warn", "info", "debug", "trace");
     }
 
     /**
-     * Whether the log is for programs.
+     * Returns whether the log format is JSON.
      *
-     * @throws Refusal if its format is neither of the two
+     * @throws Refusal if the format is neither {@code text} nor {@code json}
      */
     public boolean isLogStructured() {
         return choice(Key.LOG_FORMAT, "text", "json").equals("json");
     }
 
-    /** @throws Refusal if the TLS mode is unknown */
+    /**
+     * Returns whether the node uses TLS.
+     *
+     * @throws Refusal if the TLS mode is unknown
+     */
     public boolean isSecured() {
         return choice(Key.TLS_MODE, "auto", "none").equals("auto");
     }
 
-    /** @throws Refusal if it is not a whole number from {@code least} on */
+    /**
+     * Returns the setting as an integer.
+     *
+     * @throws Refusal if it is not an integer or is less than {@code least}
+     */
     public long number(Key key, long least) {
         long number;
         try {
@@ -138,7 +151,7 @@ public final class Configuration {
         return Sizes.parse(where(key), text(key));
     }
 
-    /** What a person would look for: the option, the variable, or the key in its file. */
+    /** Describes where a setting came from, for error messages: the option, the variable, or the file and key. */
     public String where(Key key) {
         String origin = get(key).origin();
         if ((origin.equals(key.option()) && !origin.isEmpty()) || origin.equals(key.variable())) {

@@ -16,21 +16,21 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the agent keeps in a node's data directory, beside the datastore's own.
+ * The layout of the agent's files in a node's data directory, next to the datastore's files.
  *
  * <pre>
- * config.yaml, config.d/   settings, written by init and join
+ * config.yaml, config.d/   the configuration, written by init and join
  * pki/                     certificates and keys
- * run/                     admin.sock, etcd.sock, pid: while the node runs
- * node.log, node.log.1     what a node in the background says, and said before
- * removed                  why this node is a member no more
+ * run/                     admin.sock, etcd.sock and pid, while the node runs
+ * node.log, node.log.1     the current and previous log of a background node
+ * removed                  why this node is no longer a member
  * peers                    the other members, for the next start
- * upgrade/                 how far a change of program is, and what is needed to take it back
- * cluster-over             that another member went on as a cluster of its own, and which
+ * upgrade/                 the progress of an upgrade, and the data for a rollback
+ * cluster-over             which member replaced the cluster with recover force-single
  * </pre>
  */
 public record DataFolder(Path root) {
-    /** Longer paths do not fit into a socket's address on Linux. */
+    /** The longest Unix socket path on Linux. */
     private static final int SOCKET_PATH_BYTES_MAX = 107;
 
     /** The directory of {@code run} if none is named, relative to the working directory. */
@@ -40,7 +40,10 @@ public record DataFolder(Path root) {
         root = root.toAbsolutePath().normalize();
     }
 
-    /** The directory of a command that names none: the system's for root, else the user's. */
+    /**
+     * Returns the default data directory: the one in the environment, or else the system's for root and a per-user one
+     * for others.
+     */
     public static DataFolder byDefault(Map<String, String> environment) {
         String named = environment.get(Key.DATA_DIR.variable());
         if (named != null && !named.isBlank()) {
@@ -75,7 +78,11 @@ public record DataFolder(Path root) {
         }
     }
 
-    /** @throws Refusal if the directory has etcd's data and none of Quorlite, so that a node would start empty there */
+    /**
+     * Checks that this is not an etcd data directory.
+     *
+     * @throws Refusal if the directory has etcd's data and none of Quorlite, so that a node would start empty there
+     */
     public void requireNotOfEtcd() {
         boolean ofEtcd = Stream.of(root.resolve("member"), root)
                 .anyMatch(member -> Files.exists(member.resolve("snap/db"))
@@ -110,17 +117,17 @@ public record DataFolder(Path root) {
         return root.resolve("node.log");
     }
 
-    /** Where the launcher keeps its archive of loaded classes where it can have no other place. */
+    /** Returns the directory for the launcher's class cache, which is used if no other location is writable. */
     public Path cache() {
         return root.resolve("cache");
     }
 
-    /** The datastore's own place for databases on their way in or out. */
+    /** Returns the datastore's directory for database files that are being sent or received. */
     public Path staging() {
         return root.resolve("staging");
     }
 
-    /** What is there between an upgrade and its end. */
+    /** Returns the directory with the state of an upgrade that is not finalized yet. */
     public Path upgrade() {
         return root.resolve("upgrade");
     }
@@ -138,9 +145,10 @@ public record DataFolder(Path root) {
     }
 
     /**
-     * To be asked before anything is said of the node: what may not be looked at seems not to be there.
+     * Checks that this user can access the directory. Call it before inspecting the node, because inaccessible files
+     * appear not to exist.
      *
-     * @throws Refusal where it is another user's, who lets nobody in
+     * @throws Refusal if access is denied
      */
     public void requireAccess() {
         for (Path path : List.of(root, run())) {
@@ -151,7 +159,7 @@ public record DataFolder(Path root) {
         }
     }
 
-    /** What is said of a file or socket of the node that this user may not use. */
+    /** Returns the error for a node's file or socket that this user cannot access. */
     public static Refusal noAccess(Path path) {
         String owner;
         try {
@@ -166,17 +174,17 @@ public record DataFolder(Path root) {
                 "Run it as the user whose node it is, or as root.");
     }
 
-    /** Whether init or join has been here. */
+    /** Returns whether {@code init} or {@code join} has written a configuration file. */
     public boolean isInitialised() {
         return Files.exists(config());
     }
 
-    /** Whether there is data of a datastore in it. */
+    /** Returns whether the directory contains datastore files. */
     public boolean hasData() {
         return Files.exists(root.resolve("identity")) || Files.exists(root.resolve("raft"));
     }
 
-    /** The cluster that the data is of, in hexadecimal digits; empty where there is none. */
+    /** Returns the hexadecimal ID of the data's cluster, or empty if there is no data. */
     public Optional<String> clusterId() throws IOException {
         Path identity = root.resolve("identity");
         if (!Files.exists(identity)) {
@@ -189,7 +197,7 @@ public record DataFolder(Path root) {
                 .findFirst();
     }
 
-    /** Below the directory where the path fits, else at a short one that follows from it. */
+    /** Returns a socket's path: in the data directory if the path is short enough, otherwise in {@link #shortRun}. */
     private Path socket(String name) {
         Path path = run().resolve(name);
         if (path.toString().getBytes(StandardCharsets.UTF_8).length <= SOCKET_PATH_BYTES_MAX) {
@@ -205,12 +213,12 @@ public record DataFolder(Path root) {
         return brief;
     }
 
-    /** Where sockets are when the directory's own path is too long for them. */
+    /** Returns the fallback directory for sockets, which is derived from a hash of the data directory's path. */
     public Path shortRun() {
         return Path.of(System.getProperty("java.io.tmpdir"), "node-agent-" + digest());
     }
 
-    /** The directories that sockets need, to be made readable for nobody else. */
+    /** Returns the fallback directory for sockets, which the caller must make private, or null if it is not needed. */
     public @Nullable Path shortRunIfNeeded() {
         return adminSocket().startsWith(run()) ? null : shortRun();
     }

@@ -8,7 +8,9 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Durations as people write them: {@code 500ms}, {@code 30s}, {@code 5 min}, {@code 1h30m}, {@code 365 days}. */
+/**
+ * Parses and formats durations such as {@code 500ms}, {@code 30s}, {@code 5 min}, {@code 1h30m} and {@code 365 days}.
+ */
 public final class Durations {
     private static final String UNIT =
             "ms|msecs?|millis|milliseconds?|s|secs?|seconds?|m|mins?|minutes?|h|hrs?|hours?" + "|d|days?|w|weeks?";
@@ -16,9 +18,14 @@ public final class Durations {
 
     private Durations() {}
 
-    /** @param bareUnit what a number without a unit counts */
+    /**
+     * Parses a duration.
+     *
+     * @param option the option's name, for error messages
+     * @param bareUnit the unit of a number that has none
+     */
     public static Duration parse(String option, String text, String bareUnit) {
-        // An M may be a month; for the other letters nothing else comes to mind.
+        // Reject a capital M, which could mean months. Other units are case-insensitive.
         String bare = text.strip().replaceAll("(?<![A-Za-z])M(?![A-Za-z])", "?").toLowerCase(Locale.ROOT);
         Matcher part = PART.matcher(bare);
         BigDecimal millis = BigDecimal.ZERO;
@@ -31,7 +38,7 @@ public final class Durations {
             }
             long unit = unitMillis(part.group(2) == null ? bareUnit : part.group(2));
             if (unit >= lastUnit) {
-                break; // from large to small, each once: else it is a slip
+                break; // units must be in descending order, each at most once
             }
             millis = millis.add(new BigDecimal(part.group(1)).multiply(BigDecimal.valueOf(unit)));
             lastUnit = unit;
@@ -56,9 +63,7 @@ public final class Durations {
         };
     }
 
-    /**
-     * In the largest unit that leaves a number worth reading: {@code 4 s}, {@code 14 min}, {@code 2 h}, {@code 364 d}.
-     */
+    /** Formats a duration in one suitable unit, such as {@code 4 s}, {@code 14 min}, {@code 2 h} or {@code 364 d}. */
     public static String words(Duration duration) {
         long seconds = duration.toSeconds();
         if (seconds < 1) {

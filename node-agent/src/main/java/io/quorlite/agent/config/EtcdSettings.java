@@ -5,7 +5,7 @@ import static java.util.Map.entry;
 import java.util.Map;
 import java.util.Optional;
 
-/** What etcd's settings are here, for people who bring them along: another name, or what makes them needless. */
+/** Hints for users who pass etcd's settings: the equivalent setting, or why none is needed. */
 public final class EtcdSettings {
     private static final String CERTIFICATES = "init and join give a node its certificates; see docs/security.md";
     private static final String GROWING = "a cluster grows by add-node and join";
@@ -61,9 +61,9 @@ public final class EtcdSettings {
     private EtcdSettings() {}
 
     /**
-     * What to use in place of a setting that is etcd's and not the agent's.
+     * Returns the hint for an etcd setting that the agent does not have, or empty for other names.
      *
-     * @param name as an option, perhaps with its value, or as a key
+     * @param name an option, optionally with its value, or a configuration key
      */
     public static Optional<String> counterpart(String name) {
         String bare = name.split("=", 2)[0].replaceFirst("^-+", "").replaceFirst("^experimental-", "");

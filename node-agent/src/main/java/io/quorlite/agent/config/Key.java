@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
 
-/** A setting: its place in the file, its option on the command line, its variable in the environment, its default. */
+/** A configuration setting, with its path in the file, command-line option, environment variable and default. */
 public enum Key {
     API_VERSION("apiVersion", "", Configuration.API_VERSION, "the form of this file"),
     NAME("name", "--name", "", "this node's name, from init or join on"),
@@ -82,17 +82,17 @@ public enum Key {
         this.description = description;
     }
 
-    /** In the file, with dots between the levels. */
+    /** Returns the dot-separated path in the configuration file. */
     public String path() {
         return path;
     }
 
-    /** On the command line of {@code run}; empty for none. */
+    /** Returns the command-line option of {@code run}, or an empty string if there is none. */
     public String option() {
         return option;
     }
 
-    /** In the environment, named after the option where there is one. */
+    /** Returns the environment variable's name, which is derived from the option or else from the path. */
     public String variable() {
         String words = option.isEmpty() ? path.replaceAll("([a-z])([A-Z])", "$1-$2") : option.substring(2);
         return "NODE_AGENT_" + words.replace('-', '_').replace('.', '_').toUpperCase(Locale.ROOT);
@@ -106,7 +106,7 @@ public enum Key {
         return description;
     }
 
-    /** In whatever letter case, and with the words apart or not, as in {@code failure-domain}. */
+    /** Finds a key by path, ignoring case, hyphens and underscores, so that {@code failure-domain} matches too. */
     static Optional<Key> ofPath(String path) {
         return Arrays.stream(values())
                 .filter(key -> bare(key.path).equals(bare(path)))

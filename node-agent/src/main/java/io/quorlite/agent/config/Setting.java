@@ -1,9 +1,9 @@
 package io.quorlite.agent.config;
 
 /**
- * A key's value and where it came from.
+ * A setting's value and origin.
  *
- * @param text several values with commas between them
- * @param origin for people: an option, a variable, a file, {@code default}
+ * @param text the value; multiple values are separated by commas
+ * @param origin the source for display: an option, a variable, a file or {@code default}
  */
 public record Setting(String text, String origin) {}

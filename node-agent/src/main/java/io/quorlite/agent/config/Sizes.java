@@ -8,8 +8,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Sizes as people write them: {@code 8GiB}, {@code 8Gi}, {@code 8G}, {@code 1.5 GiB}, {@code 1048576}. A bare letter counts
- * in 1024s, as for {@code ls}, systemd and the JVM; {@code 8GB} means one thing to some and another to others.
+ * Parses and formats sizes such as {@code 8GiB}, {@code 8Gi}, {@code 8G}, {@code 1.5 GiB} and {@code 1048576}. A bare
+ * letter is a power of 1024, as for {@code ls}, systemd and the JVM. {@code 8GB} is rejected as ambiguous.
  */
 public final class Sizes {
     private static final Pattern SIZE = Pattern.compile("(\\d{1,15}(?:\\.\\d{1,6})?)\\s*(?:([KMGT])(I?B?)|B|BYTES?)?");
@@ -37,7 +37,7 @@ public final class Sizes {
         return bytes.longValue();
     }
 
-    /** For people: {@code 1.2 GB}, {@code 412 MB}, {@code 16 kB}. */
+    /** Formats a size in decimal units, such as {@code 1.2 GB}, {@code 412 MB} or {@code 16 kB}. */
     public static String words(long bytes) {
         String[] units = {"B", "kB", "MB", "GB", "TB"};
         double size = bytes;

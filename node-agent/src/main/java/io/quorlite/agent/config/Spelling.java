@@ -1,15 +1,15 @@
 package io.quorlite.agent.config;
 
-/** How far two words are apart, for suggestions. Pure. */
+/** Edit distance for "did you mean" suggestions. Does no I/O. */
 public final class Spelling {
     private Spelling() {}
 
-    /** Whether {@code typed} may be a slip for {@code known}. */
+    /** Returns whether {@code typed} could be a typo of {@code known}. */
     public static boolean isNear(String typed, String known) {
         return distance(typed, known) <= Math.max(2, typed.length() / 3);
     }
 
-    /** Levenshtein's. */
+    /** Returns the Levenshtein distance. */
     public static int distance(String a, String b) {
         int[] row = new int[b.length() + 1];
         for (int j = 0; j <= b.length(); j++) {

@@ -14,15 +14,19 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
 /**
- * Reads files that people write, in the encodings that say what they are: UTF-8 and UTF-16, with or without a byte-order
- * mark. An old code page does not say, and is not guessed.
+ * Reads user-edited text files in UTF-8 or UTF-16, with or without a byte-order mark. Legacy code pages cannot be
+ * detected reliably and are rejected.
  */
 public final class TextFile {
     private static final long BYTES_MAX = 1 << 20;
 
     private TextFile() {}
 
-    /** @throws Refusal where there is no such file, or it is no text that can be read with certainty */
+    /**
+     * Reads a text file.
+     *
+     * @throws Refusal if the file is missing, too large, or not in a supported encoding
+     */
     public static String read(Path file) throws IOException {
         if (!Files.exists(file) && Files.notExists(file)) {
             throw new Refusal(ExitCode.USAGE, "there is no file " + file);
@@ -37,7 +41,11 @@ public final class TextFile {
         }
     }
 
-    /** @param source what to name it by */
+    /**
+     * Decodes text in the detected encoding.
+     *
+     * @param source the input's name, for error messages
+     */
     public static String decode(String source, byte[] bytes) {
         Charset charset = charset(bytes);
         CharsetDecoder decoder = charset.newDecoder();
@@ -51,7 +59,10 @@ public final class TextFile {
         return text.startsWith("\ufeff") ? text.substring(1) : text;
     }
 
-    /** A text of ours begins with a character of ASCII: where its other byte is 0 shows the order of two. */
+    /**
+     * Detects the encoding. Without a byte-order mark, relies on the first character being ASCII: in UTF-16, the
+     * position of its zero byte gives the byte order.
+     */
     private static Charset charset(byte[] bytes) {
         int first = bytes.length > 0 ? bytes[0] & 0xff : -1;
         int second = bytes.length > 1 ? bytes[1] & 0xff : -1;

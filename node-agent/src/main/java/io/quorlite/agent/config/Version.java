@@ -1,6 +1,6 @@
 package io.quorlite.agent.config;
 
-/** This program's version. */
+/** The version of this binary. */
 public final class Version {
     private Version() {}
 

@@ -1,4 +1,7 @@
-/** The node's settings: flags, environment, drop-ins, file and defaults, each value with where it came from. */
+/**
+ * The node's configuration, merged from options, environment variables, drop-in files, the main file and defaults. Each
+ * value records its origin.
+ */
 @NullMarked
 package io.quorlite.agent.config;
 

@@ -10,11 +10,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * Kills processes and removes a directory once this process has ended, however it did: a shell of its own reads what this one writes, and
- * finds the end of that also after {@code kill -9}. Thread-safe.
+ * Kills the demo's processes and deletes its directory when this process exits, even after {@code kill -9}. A separate
+ * shell reads a pipe from this process and cleans up at end of file. Thread-safe.
  */
 final class Aftermath implements AutoCloseable {
-    /** Each line is the whole list, so that no process id is kept that may be another's by then. */
+    /**
+     * The cleanup script. Each input line replaces the PID list, so that a PID that may have been reused is never
+     * killed.
+     */
     private static final String SCRIPT = """
             trap '' HUP INT TERM
             processes=
@@ -44,7 +47,7 @@ final class Aftermath implements AutoCloseable {
                 .start());
     }
 
-    /** From now on these are the processes to kill, and no others. */
+    /** Replaces the list of processes to kill. */
     synchronized void willKill(List<Process> processes) {
         String line = processes.stream().map(one -> Long.toString(one.pid())).collect(Collectors.joining(" "));
         try {
@@ -55,7 +58,7 @@ final class Aftermath implements AutoCloseable {
         }
     }
 
-    /** Has it done now, and waits for that. */
+    /** Triggers the cleanup and waits for it. */
     @Override
     public void close() {
         try {
@@ -64,7 +67,7 @@ final class Aftermath implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt(); // it goes on by itself
+            Thread.currentThread().interrupt(); // the shell finishes on its own
         }
     }
 }

@@ -17,7 +17,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Three nodes on this machine, which last no longer than this process, and their data neither. Thread-safe. */
+/** A local three-node cluster whose processes and data are removed when this process exits. Thread-safe. */
 public final class DemoCluster implements AutoCloseable {
     private static final int SIZE = 3;
     private static final Duration CALL = Duration.ofSeconds(5);
@@ -26,7 +26,7 @@ public final class DemoCluster implements AutoCloseable {
 
     private final List<DemoNode> nodes;
     private final Aftermath aftermath;
-    private volatile @Nullable DemoNode watched; // whose charts the page shows
+    private volatile @Nullable DemoNode watched; // the node whose charts the page shows
     private boolean closed; // guarded by this
 
     private DemoCluster(List<DemoNode> nodes, Aftermath aftermath) {
@@ -34,7 +34,7 @@ public final class DemoCluster implements AutoCloseable {
         this.aftermath = aftermath;
     }
 
-    /** Begins to start all of them. */
+    /** Starts all nodes without waiting for them to be ready. */
     public static DemoCluster start() throws IOException {
         List<Integer> ports = FreePorts.draw(2 * SIZE);
         List<String> members = new ArrayList<>();
@@ -58,7 +58,7 @@ public final class DemoCluster implements AutoCloseable {
         return nodes;
     }
 
-    /** Waits until all that run serve. */
+    /** Waits until all running nodes serve requests. */
     public void awaitReady() throws IOException, InterruptedException {
         for (DemoNode node : nodes) {
             if (node.isAlive()) {
@@ -71,11 +71,11 @@ public final class DemoCluster implements AutoCloseable {
         if (!closed) {
             Process process = node.start();
             tellAftermath();
-            process.onExit().thenRun(this::tellAftermath); // somebody else's process may have its number next
+            process.onExit().thenRun(this::tellAftermath); // its PID may be reused
         }
     }
 
-    /** Starts a node that was killed; completed once it has what it missed, and serves. */
+    /** Restarts a killed node. The future completes once the node has caught up and serves requests. */
     public CompletableFuture<Void> bringBack(DemoNode node) {
         return CompletableFuture.runAsync(() -> {
             try {
@@ -89,7 +89,7 @@ public final class DemoCluster implements AutoCloseable {
         });
     }
 
-    /** {@code kill -9}. */
+    /** Kills a node with SIGKILL. */
     public void kill(DemoNode node) throws InterruptedException {
         node.kill();
     }
@@ -101,7 +101,7 @@ public final class DemoCluster implements AutoCloseable {
         }
     }
 
-    /** The one that leads now, or next. */
+    /** Returns the leader, waiting for an election if necessary. */
     public DemoNode awaitLeader() throws InterruptedException {
         long deadlineNanos = System.nanoTime() + LEADER_MAX.toNanos();
         while (System.nanoTime() < deadlineNanos) {
@@ -116,7 +116,7 @@ public final class DemoCluster implements AutoCloseable {
                 "There is no leader after " + LEADER_MAX.toSeconds() + " s. Is this machine very busy?");
     }
 
-    /** As the nodes that run know it; empty during an election. */
+    /** Returns the leader according to a running node, or empty during an election. */
     public Optional<DemoNode> leader() {
         for (DemoNode node : nodes) {
             if (node.isAlive()) {
@@ -127,7 +127,7 @@ public final class DemoCluster implements AutoCloseable {
                             .filter(one -> one.isAlive() && one.id().equals(id))
                             .findFirst();
                 } catch (Refusal e) {
-                    continue; // it begins, or ends: another one knows
+                    continue; // the node is starting or stopping; try the next
                 }
             }
         }
@@ -135,9 +135,10 @@ public final class DemoCluster implements AutoCloseable {
     }
 
     /**
-     * Answers the status page: how the cluster stands is what its leader knows best, and charts are of one node as long as that runs.
+     * Serves an API request of the status page. The status comes from the leader. Charts come from the same node for as
+     * long as it runs.
      *
-     * @throws Refusal if no node answers
+     * @throws Refusal if the node does not respond
      */
     public String answer(String path) {
         DemoNode node = path.equals(StatusPage.STATUS) ? leader().orElseGet(this::watched) : watched();
@@ -153,7 +154,7 @@ public final class DemoCluster implements AutoCloseable {
         return last;
     }
 
-    /** Kills all nodes and removes their data; has no effect the second time. */
+    /** Kills all nodes and deletes their data. Idempotent. */
     @Override
     public synchronized void close() {
         if (closed) {

@@ -18,14 +18,17 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** A node of the cluster: {@code node-agent run}, in plain text on a loopback address. Thread-safe. */
+/** One demo node: a {@code node-agent run} process that serves plaintext on a loopback address. Thread-safe. */
 public final class DemoNode {
     static final String HOST = "127.0.0.1";
     private static final String HEAP = "256m";
     private static final Duration START_MAX =
-            Duration.ofMinutes(3); // it takes a second, and longer where much else goes on
+            Duration.ofMinutes(3); // usually one second, but longer on a busy host
 
-    /** Ctrl-C in a terminal, and its end, reach all that was started there. They are for the command alone. */
+    /**
+     * A command prefix that ignores SIGINT and SIGHUP. The terminal sends them to all its processes, but only the demo
+     * command should react.
+     */
     private static final List<String> DEAF = List.of("sh", "-c", "trap '' HUP INT; exec \"$@\"", "sh");
 
     private static final Set<String> LAUNCHERS = Set.of("NODE_AGENT_CACHE", "NODE_AGENT_JAVA_OPTIONS");
@@ -38,7 +41,11 @@ public final class DemoNode {
     private volatile String id = "";
     private volatile boolean serving;
 
-    /** @param members of the cluster, as {@code --initial-cluster} takes them */
+    /**
+     * Creates the node without starting it.
+     *
+     * @param members the value of {@code --initial-cluster}
+     */
     DemoNode(String name, int clientPort, String members, Path directory) {
         this.name = name;
         this.clientPort = clientPort;
@@ -50,7 +57,7 @@ public final class DemoNode {
         return name;
     }
 
-    /** Where it serves etcd's API. */
+    /** Returns the address of the node's etcd API. */
     public String endpoint() {
         return HOST + ":" + clientPort;
     }
@@ -59,7 +66,7 @@ public final class DemoNode {
         return running().isPresent();
     }
 
-    /** Whether it does not serve yet. */
+    /** Returns whether the process is running but does not serve requests yet. */
     public boolean isStarting() {
         return isAlive() && !serving;
     }
@@ -92,10 +99,10 @@ public final class DemoNode {
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(folder.log().toFile()));
         Map<String, String> environment = builder.environment();
-        // All but the launcher's are for this user's real node: its settings, and the file that has them.
+        // Remove the variables that configure the user's real node, but keep the launcher's.
         environment.keySet().removeIf(name -> name.startsWith("NODE_AGENT_") && !LAUNCHERS.contains(name));
         environment.put("NODE_AGENT_HEAP", HEAP);
-        // A JVM that is killed would leave its files in the system's temporary directory.
+        // A killed JVM would leave files in the system's temporary directory.
         environment.merge(
                 "NODE_AGENT_JAVA_OPTIONS",
                 "-XX:-UsePerfData -Djava.io.tmpdir=" + folder.root(),
@@ -106,14 +113,14 @@ public final class DemoNode {
         return started;
     }
 
-    /** Waits until it serves, with all that was written before. */
+    /** Waits until the node has caught up and serves requests. */
     void awaitReady() throws IOException, InterruptedException {
         NodeStatus status = new Background(folder).awaitReady(process, true, START_MAX, seen -> {});
         id = status.id();
         serving = true;
     }
 
-    /** {@code kill -9}. Returns when it is gone. */
+    /** Kills the process with SIGKILL and waits for it to exit. */
     void kill() throws InterruptedException {
         Process last = process;
         if (last != null) {

@@ -7,7 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/** Ports of this host that nobody has now, below those that outgoing connections are given: a node that comes back finds its own free. */
+/**
+ * Finds free ports below the ephemeral range, so that an outgoing connection cannot take the port of a node that is
+ * restarting.
+ */
 final class FreePorts {
     private static final int FIRST = 20_000;
     private static final int LAST = 32_000;

@@ -9,7 +9,7 @@ import io.quorlite.etcd.proto.rpc.WatchRequest;
 import io.quorlite.etcd.proto.rpc.WatchResponse;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** A watch at one node, whose events nobody reads, and which is opened again after the node was away. Thread-safe. */
+/** A watch on one node that discards its events and is reopened after the node restarts. Thread-safe. */
 final class KeptWatch implements StreamObserver<WatchResponse> {
     private final ManagedChannel channel;
     private final WatchRequest request;
@@ -22,7 +22,7 @@ final class KeptWatch implements StreamObserver<WatchResponse> {
                 .build();
     }
 
-    /** To be called now and then, when the node answers. */
+    /** Opens the watch unless it is open. Call it whenever the node has responded. */
     void keep() {
         if (!open.getAndSet(true)) {
             WatchGrpc.newStub(channel).watch(this).onNext(request);
@@ -31,7 +31,7 @@ final class KeptWatch implements StreamObserver<WatchResponse> {
 
     @Override
     public void onNext(WatchResponse events) {
-        // the node counts them
+        // Ignored: the events exist only for the node's metrics.
     }
 
     @Override

@@ -20,21 +20,21 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Clients that write all the time: each the numbers from 0 on, one after the other, and each number until it is acknowledged, by the next
- * node where one does not answer. So what is acknowledged is known by one number a client, and can be read back. There are reads and
- * watches, too, for there to be something to see of them. Thread-safe.
+ * The demo's workload. Each client writes consecutive numbers from 0, and retries each write on the next node until it
+ * is acknowledged. One counter per client therefore identifies all acknowledged writes, which can be verified later.
+ * The clients also read and watch, so that the charts show these operations. Thread-safe.
  */
 public final class SteadyWrites implements AutoCloseable {
     private static final int CLIENTS = 4;
-    /** Of each client: the next number after them goes to the first key again. */
+    /** The number of keys per client, which are overwritten cyclically. */
     private static final int KEYS = 5_000;
 
-    private static final long REST_MILLIS = 15; // the nodes, and whoever looks, have use for the processors as well
+    private static final long REST_MILLIS = 15; // leaves CPU time for the nodes and the browser
     private static final long ATTEMPT_MILLIS = 2_000;
     private static final long READ_SECONDS = 60;
     private static final int MESSAGE_BYTES_MAX = 16 << 20;
     private static final String PREFIX = "demo/";
-    private static final String PREFIX_END = "demo0"; // 0 follows the slash
+    private static final String PREFIX_END = "demo0"; // '0' follows '/' in ASCII
 
     private final List<ManagedChannel> channels = new ArrayList<>();
     private final List<KeptWatch> watches = new ArrayList<>();
@@ -42,27 +42,32 @@ public final class SteadyWrites implements AutoCloseable {
     private final List<Thread> threads = new ArrayList<>();
     private volatile boolean stopped;
 
-    private final long[] acknowledged = new long[CLIENTS]; // guarded by this, as all below
+    private final long[] acknowledged = new long[CLIENTS]; // this and the fields below are guarded by this
     private long total;
     private Count last = new Count(System.nanoTime(), 0, 0);
     private long waitedNanos;
     private @Nullable Next next;
 
-    /** The first write that was begun after a moment, and when it was acknowledged. */
+    /** A pending wait for the acknowledgement of the first write that starts after {@code afterNanos}. */
     private record Next(long afterNanos, CompletableFuture<Long> acknowledgedNanos) {}
 
     private record Count(long atNanos, long writes, long waitedNanos) {}
 
     /**
-     * @param total acknowledged since the beginning
-     * @param perSecond since this was last asked
-     * @param millis how long such a write took, the attempts that failed included
+     * The write statistics.
+     *
+     * @param total the number of acknowledged writes since the start
+     * @param perSecond the write rate since the previous call of {@code figures()}
+     * @param millis the mean latency in that interval, including failed attempts
      */
     public record Figures(long total, double perSecond, double millis) {}
 
     /**
-     * @param checked acknowledged writes that were looked for: the last one of each key
-     * @param lost those of them that were not there, or once were not right after they were acknowledged
+     * The result of verifying the acknowledged writes.
+     *
+     * @param checked the number of writes that were checked: the last one of each key
+     * @param lost the number of writes that are missing now or were missing in the read right after their
+     *     acknowledgement
      */
     public record ReadBack(long checked, long lost) {}
 
@@ -89,7 +94,7 @@ public final class SteadyWrites implements AutoCloseable {
         return writes;
     }
 
-    /** What all keys of these writes begin with. */
+    /** Returns the prefix of all keys that the workload writes. */
     public static String prefix() {
         return PREFIX;
     }
@@ -107,7 +112,11 @@ public final class SteadyWrites implements AutoCloseable {
         }
     }
 
-    /** @return the node to go on with */
+    /**
+     * Writes one number, trying the nodes in turn until one acknowledges it.
+     *
+     * @return the node to use for the next write
+     */
     private int write(int client, long number, int first) {
         PutRequest put = PutRequest.newBuilder()
                 .setKey(key(client, number))
@@ -123,20 +132,21 @@ public final class SteadyWrites implements AutoCloseable {
                 long revision = keys.put(put).getHeader().getRevision();
                 acknowledged(client, startNanos, begunNanos);
                 watches.get(node % watches.size()).keep();
-                if (client == 0 && number > 0 && number % KEYS == 0) { // what was overwritten takes no room for ever
+                if (client == 0 && number > 0 && number % KEYS == 0) {
+                    // compact, so that the history does not grow without limit
                     var unused = keys.compact(
                             CompactionRequest.newBuilder().setRevision(revision).build());
                 }
                 return node;
             } catch (StatusRuntimeException e) {
-                channel.resetConnectBackoff(); // it may be back at any time
+                channel.resetConnectBackoff(); // the node may return at any time
                 rest();
             }
         }
         return first;
     }
 
-    /** What is acknowledged by one node is what all of them answer from then on. */
+    /** Checks that an acknowledged write is immediately visible on the given node. */
     private void readAtOnce(int client, long number, int node) {
         ByteString key = key(client, number);
         try {
@@ -147,7 +157,7 @@ public final class SteadyWrites implements AutoCloseable {
                 missed.incrementAndGet();
             }
         } catch (StatusRuntimeException e) {
-            channels.get(node).resetConnectBackoff(); // no answer is no wrong one: the node is down, or this ends
+            channels.get(node).resetConnectBackoff(); // not a lost write: the node is down or the demo is ending
         }
     }
 
@@ -173,7 +183,10 @@ public final class SteadyWrites implements AutoCloseable {
         }
     }
 
-    /** To be completed with the time, as {@link System#nanoTime} has it, when a write is acknowledged that has not begun yet. */
+    /**
+     * Returns a future that completes, with the {@link System#nanoTime} value, when a write that starts after this call
+     * is acknowledged.
+     */
     public synchronized CompletableFuture<Long> next() {
         next = new Next(System.nanoTime(), new CompletableFuture<>());
         return next.acknowledgedNanos();
@@ -195,10 +208,10 @@ public final class SteadyWrites implements AutoCloseable {
     }
 
     /**
-     * Looks for what was acknowledged before, while writes go on.
+     * Verifies the writes that have been acknowledged so far, while writing continues.
      *
-     * @param node by its place in the list that this began with
-     * @throws StatusRuntimeException where it does not answer
+     * @param node the index of the node to read from
+     * @throws StatusRuntimeException if the node does not respond
      */
     public ReadBack readBack(int node) {
         long checked = 0;
@@ -209,7 +222,7 @@ public final class SteadyWrites implements AutoCloseable {
             long[] found = read(node, client);
             for (long number = Math.max(0, written - KEYS); number < written; number++) {
                 checked++;
-                if (found[(int) (number % KEYS)] < number) { // a later one may be there by now
+                if (found[(int) (number % KEYS)] < number) { // a later write may have replaced it
                     lost++;
                 }
             }
@@ -217,7 +230,7 @@ public final class SteadyWrites implements AutoCloseable {
         return new ReadBack(checked, lost);
     }
 
-    /** The number that each key of a client has; -1 for none. */
+    /** Reads the number stored in each key of a client; -1 for a missing key. */
     private long[] read(int node, int client) {
         long[] found = new long[KEYS];
         Arrays.fill(found, -1);

@@ -1,4 +1,7 @@
-/** A cluster to be looked at while its leader is killed: processes, writes and files that last as long as one command. */
+/**
+ * The temporary cluster and workload of {@code node-agent demo}. Its processes and files last only as long as the
+ * command.
+ */
 @NullMarked
 package io.quorlite.agent.demo;
 

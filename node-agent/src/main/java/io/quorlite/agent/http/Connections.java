@@ -14,14 +14,14 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 
-/** Connections with TLS to where an admin API is, and why there is none. Blocks. */
+/** Opens TLS connections to an admin API and describes connection failures. The methods block. */
 public final class Connections {
     private Connections() {}
 
     /**
-     * A connection whose other side has proved to be who answers at {@code address}.
+     * Opens a TLS connection and verifies the server's certificate against {@code address}.
      *
-     * @param readMillis for each answer, those of the handshake included
+     * @param readMillis the read timeout, which also applies to the handshake
      */
     public static SSLSocket open(SSLContext tls, PeerAddress address, int connectMillis, int readMillis)
             throws IOException {
@@ -47,7 +47,7 @@ public final class Connections {
         }
     }
 
-    /** The reason in a few words, as status shows it. */
+    /** Returns a short description of a connection failure, as {@code status} shows it. */
     public static String reason(Throwable e) {
         if (e instanceof SocketTimeoutException) {
             return "timeout";

@@ -4,14 +4,14 @@ import io.quorlite.agent.refusal.ExitCode;
 import io.quorlite.agent.refusal.Refusal;
 import org.jspecify.annotations.Nullable;
 
-/** A refusal as the admin API and the commands write it. */
+/** The JSON form of an error, which the admin API and the commands share. */
 public record ErrorReply(
         String kind,
         String code,
         int exitCode,
         String message,
         @Nullable String hint) {
-    /** For one that was read: whether it is what a node answers. */
+    /** Returns whether a parsed body has the fields that a node's error always has. */
     boolean isWhole() {
         return code != null && message != null;
     }
@@ -29,7 +29,7 @@ public record ErrorReply(
         return new Refusal(ExitCode.of(exitCode), code, message, hint == null ? "" : hint);
     }
 
-    /** The HTTP status that goes with the exit code. */
+    /** Returns the HTTP status that corresponds to the exit code. */
     public int status() {
         return switch (ExitCode.of(exitCode)) {
             case USAGE -> code.equals("NOT_FOUND") ? 404 : 400;

@@ -13,7 +13,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** An answer of the admin API. It always has a length: the server never answers in chunks. */
+/** A response of the admin API. It always has a Content-Length, because the server never uses chunked encoding. */
 public record HttpReply(int status, String body) {
     private static final int HEAD_BYTES_MAX = 16 << 10;
     private static final int BODY_BYTES_MAX = 16 << 20;
@@ -24,7 +24,7 @@ public record HttpReply(int status, String body) {
     private static final Pattern STATUS = Pattern.compile("HTTP/1\\.\\d (\\d{3})\\b");
     private static final Pattern LENGTH = Pattern.compile("(?i)content-length:\\s*(\\d{1,18})\\s*");
 
-    /** Whoever answers speaks something else. */
+    /** Signals that the peer does not speak HTTP. */
     public static final class NotHttpException extends IOException {
         private static final long serialVersionUID = 1;
 
@@ -33,7 +33,7 @@ public record HttpReply(int status, String body) {
         }
     }
 
-    /** The request was sent, and there is no whole answer to it: nobody knows here whether it was carried out. */
+    /** Signals that a request was sent but no complete response arrived, so its outcome is unknown. */
     public static final class LostException extends IOException {
         private static final long serialVersionUID = 1;
 
@@ -49,22 +49,30 @@ public record HttpReply(int status, String body) {
         }
     }
 
-    /** Takes the body of a good answer as it comes, where that is too long to be kept. */
+    /** A consumer of a successful response body that is too large to buffer. */
     @FunctionalInterface
     public interface Receiver {
-        /** @throws IOException if {@code body} cannot be read; with what fails on this side, another exception */
+        /**
+         * Consumes the body.
+         *
+         * @throws IOException only if {@code body} cannot be read; local failures must use another exception
+         */
         void receive(InputStream body, long length) throws IOException;
     }
 
-    /** What is sent that is too long to be kept. */
+    /** A producer of a request body that is too large to buffer. */
     public interface Sender {
         long length();
 
-        /** @throws IOException if {@code out} takes no more; with what fails on this side, another exception */
+        /**
+         * Writes the body.
+         *
+         * @throws IOException only if {@code out} cannot be written; local failures must use another exception
+         */
         void send(OutputStream out) throws IOException;
     }
 
-    /** Sends a request and reads its answer. Blocks. */
+    /** Sends a request and blocks until its response has been read. */
     public static HttpReply exchange(
             InputStream in,
             OutputStream out,
@@ -78,11 +86,12 @@ public record HttpReply(int status, String body) {
     }
 
     /**
-     * Sends a request and reads its answer. Blocks.
+     * Sends a request and blocks until its response has been read.
      *
-     * @param host as the other side is asked for
-     * @param receiver of a good answer, whose body is empty then; null where it is to be kept
-     * @throws LostException if it failed after the request was sent
+     * @param host the value of the Host header
+     * @param receiver consumes the body of a successful response, which is then returned with an empty body; null to
+     *     buffer the body
+     * @throws LostException if a failure occurs after the request was sent
      */
     public static HttpReply exchange(
             InputStream in,
@@ -114,9 +123,9 @@ public record HttpReply(int status, String body) {
     }
 
     /**
-     * Sends something long, once the other side has said that it wants it, and reads the answer. Blocks.
+     * Uploads a large body after the server's {@code 100 Continue}, and blocks until the response has been read.
      *
-     * @throws LostException if it failed after all was sent
+     * @throws LostException if a failure occurs after the whole body was sent
      */
     public static HttpReply upload(
             InputStream in, OutputStream out, String host, String method, String path, Sender sender)
@@ -141,7 +150,10 @@ public record HttpReply(int status, String body) {
         }
     }
 
-    /** Who wants no more of it may have said why. */
+    /**
+     * Reads the error response that a server may have sent before it aborted an upload. Rethrows {@code failure} if
+     * there is none.
+     */
     private static HttpReply refused(InputStream in, IOException failure) throws IOException {
         try {
             return read(in, null);
@@ -173,7 +185,7 @@ public record HttpReply(int status, String body) {
         return status / 100 == 2;
     }
 
-    /** Why the other side refuses; empty where that is not what a node answers. */
+    /** Returns the error in the body, or empty if the body is not a node's error. */
     public Optional<Refusal> refusal() {
         try {
             ErrorReply error = Json.read(body, ErrorReply.class);
@@ -218,7 +230,7 @@ public record HttpReply(int status, String body) {
 
     private static String head(InputStream in) throws IOException {
         ByteArrayOutputStream head = new ByteArrayOutputStream();
-        int ends = 0; // of the four bytes that end a head
+        int ends = 0; // bytes of CRLF CRLF matched so far
         while (ends < 4) {
             int next = in.read();
             if (next < 0 || head.size() > HEAD_BYTES_MAX) {
@@ -227,7 +239,7 @@ public record HttpReply(int status, String body) {
             }
             head.write(next);
             if (head.size() <= START.length() && next != START.charAt(head.size() - 1)) {
-                throw new NotHttpException(); // and may never send what ends a head
+                throw new NotHttpException(); // fail early: the header terminator may never come
             }
             ends = next == (ends % 2 == 0 ? '\r' : '\n') ? ends + 1 : next == '\r' ? 1 : 0;
         }

@@ -8,7 +8,7 @@ import com.google.gson.LongSerializationPolicy;
 import io.quorlite.agent.refusal.ExitCode;
 import io.quorlite.agent.refusal.Refusal;
 
-/** JSON as the admin API and the commands write it: 64-bit numbers are strings, what is not known is left out. */
+/** The JSON encoding of the admin API and the commands. 64-bit integers are strings, and null fields are omitted. */
 public final class Json {
     private static final Gson GSON = new GsonBuilder()
             .disableHtmlEscaping()
@@ -25,7 +25,11 @@ public final class Json {
         return GSON.toJsonTree(value);
     }
 
-    /** @throws Refusal if {@code text} is no JSON, or not of that form */
+    /**
+     * Parses JSON.
+     *
+     * @throws Refusal if {@code text} is not valid JSON for {@code type}
+     */
     public static <T> T read(String text, Class<T> type) {
         try {
             T value = GSON.fromJson(text, type);

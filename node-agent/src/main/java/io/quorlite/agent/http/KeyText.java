@@ -7,7 +7,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Keys, which are any bytes, as a line of text, and back: what is no text, and a backslash, is {@code \xNN}. */
+/**
+ * Converts between binary keys and single-line text. Non-printable bytes and backslashes are escaped as {@code \xNN}.
+ */
 public final class KeyText {
     private static final Pattern ESCAPE = Pattern.compile("\\\\x([0-9a-fA-F]{2})");
 
@@ -17,7 +19,7 @@ public final class KeyText {
         return Excerpt.whole(key);
     }
 
-    /** A backslash that begins no {@code \xNN} is one: people type keys as they know them. */
+    /** Parses an escaped key. A backslash that does not start a {@code \xNN} escape is taken literally. */
     public static Bytes parse(String text) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream(text.length());
         Matcher escape = ESCAPE.matcher(text);

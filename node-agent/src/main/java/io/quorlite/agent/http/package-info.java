@@ -1,4 +1,7 @@
-/** How the agent speaks HTTP as a client: requests, answers, their JSON and the one body of errors. Knows no routes. */
+/**
+ * The agent's minimal HTTP client, its JSON encoding, and the common error body. The package is independent of specific
+ * routes.
+ */
 @NullMarked
 package io.quorlite.agent.http;
 

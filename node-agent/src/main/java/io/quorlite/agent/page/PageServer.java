@@ -24,17 +24,20 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
 /**
- * Serves the status page on a loopback port. Everybody on this host can connect to it, and so can pages of other sites through a
- * browser: it answers GET alone, to who calls it by a loopback name, and tells of the cluster only to who has the key that is in its
- * address, which is good until it is closed. Thread-safe.
+ * Serves the status page on a loopback port. Any local user can connect to it, and so can other sites' pages through a
+ * browser. It therefore accepts only GET requests with a loopback Host header. Cluster data also requires the secret
+ * key in the page's URL, which is valid until the server closes. Thread-safe.
  */
 public final class PageServer implements AutoCloseable {
     private static final String HOST = "127.0.0.1";
     private static final int THREADS = 8;
-    /** Seconds for a request to be here as a whole; the JDK's server would wait for ever. */
+    /** The timeout for receiving a complete request. The JDK's server has none by default. */
     private static final String REQUEST_SECONDS = "10";
 
-    /** With any port: it may have come through a tunnel. A page that has its own name lead here would be asked for by that name. */
+    /**
+     * The accepted Host headers, which prevent DNS rebinding. Any port is allowed, because the request may come through
+     * a tunnel.
+     */
     private static final Pattern OWN_NAME = Pattern.compile("(?i)(127\\.0\\.0\\.1|localhost|\\[::1])(:\\d{1,5})?");
 
     private static final int KEY_BYTES = 16;
@@ -57,8 +60,10 @@ public final class PageServer implements AutoCloseable {
     }
 
     /**
-     * @param port 0 for any that is free
-     * @param node answers a path of the admin API with JSON, or refuses
+     * Starts the server.
+     *
+     * @param port the port, or 0 for any free port
+     * @param node returns the JSON response for an admin API path, or throws
      */
     public static PageServer start(int port, UnaryOperator<String> node) {
         System.setProperty("sun.net.httpserver.maxReqTime", REQUEST_SECONDS);
@@ -69,7 +74,7 @@ public final class PageServer implements AutoCloseable {
             server.setExecutor(page.threads);
             server.start();
             return page;
-        } catch (IOException | IllegalArgumentException e) { // the latter where there are no such ports
+        } catch (IOException | IllegalArgumentException e) { // IllegalArgumentException: port out of range
             throw new Refusal(
                     ExitCode.USAGE,
                     "PORT",
@@ -84,7 +89,10 @@ public final class PageServer implements AutoCloseable {
         return Base64.getUrlEncoder().withoutPadding().encodeToString(secret);
     }
 
-    /** What a person opens in a browser. The key is in the part that browsers send to nobody; the page has it from there. */
+    /**
+     * Returns the URL to open in a browser. The key is in the fragment, which browsers do not send; the page's script
+     * reads it from there.
+     */
     public String address() {
         return "http://" + HOST + ":" + server.getAddress().getPort() + StatusPage.PATH + "#" + key;
     }
@@ -154,7 +162,7 @@ public final class PageServer implements AutoCloseable {
     private boolean hasKey(HttpExchange exchange) {
         String given = exchange.getRequestHeaders().getFirst("Authorization");
         return given != null
-                && MessageDigest.isEqual(bytes(given), bytes("Bearer " + key)); // in a time that tells nothing
+                && MessageDigest.isEqual(bytes(given), bytes("Bearer " + key)); // constant-time comparison
     }
 
     private static byte[] bytes(String text) {

@@ -1,4 +1,7 @@
-/** The status page for browsers of this host, which have no certificate: served by a command, on a loopback port. */
+/**
+ * A loopback HTTP server, run by a command, that serves the status page to local browsers, which have no client
+ * certificate.
+ */
 @NullMarked
 package io.quorlite.agent.page;
 

@@ -13,11 +13,17 @@ import java.nio.file.NoSuchFileException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 
-/** Puts failures into words, each cause once; the stack is the log's affair. */
+/**
+ * Converts exceptions to user-facing messages and exit codes. A message lists each cause once; stack traces are left to
+ * the log.
+ */
 public final class Diagnosis {
     private Diagnosis() {}
 
-    /** {@code failure} itself where it, or what futures wrap, is one. */
+    /**
+     * Converts a failure to a {@link Refusal}. One that already is a {@code Refusal}, possibly wrapped by a future, is
+     * returned as is.
+     */
     public static Refusal refusal(Throwable failure) {
         Throwable cause = unwrap(failure);
         return cause instanceof Refusal refusal ? refusal : new Refusal(exitCode(cause), describe(cause));
@@ -32,13 +38,13 @@ public final class Diagnosis {
                 return ExitCode.CORRUPTION;
             }
             if (cause instanceof DiskFullException || cause instanceof NoRoomException) {
-                return ExitCode.NO_SPACE; // a service is started again: its reserve was given back
+                return ExitCode.NO_SPACE; // the service restarts, with its reserve file released
             }
             if (cause instanceof VersionSkewException) {
                 return ExitCode.VERSION_SKEW;
             }
             if (cause instanceof RemovedFromClusterException) {
-                return ExitCode.CONFLICT; // a service is not to be started again for it
+                return ExitCode.CONFLICT; // the service must not be restarted
             }
         }
         return ExitCode.INTERNAL_ERROR;
@@ -62,7 +68,7 @@ public final class Diagnosis {
         if (message == null) {
             return cause.getClass().getSimpleName();
         }
-        // These say nothing but the path.
+        // The messages of these exceptions contain only the path.
         return cause instanceof AccessDeniedException
                 ? "permission denied: " + message
                 : cause instanceof NoSuchFileException
@@ -72,7 +78,7 @@ public final class Diagnosis {
                                 : cause instanceof DirectoryNotEmptyException ? message + " is not empty" : message;
     }
 
-    /** What a future failed with, without what futures wrap around it. */
+    /** Strips {@code CompletionException} and {@code ExecutionException} wrappers from a failure. */
     public static Throwable unwrap(Throwable failure) {
         Throwable cause = failure.getCause();
         boolean wrapped = failure instanceof CompletionException || failure instanceof ExecutionException;

@@ -1,37 +1,39 @@
 package io.quorlite.agent.refusal;
 
-/** The process's exit codes, each with one meaning; they are part of the interface and do not change. */
+/** The process's exit codes. Each has one meaning, and they are a stable part of the interface. */
 public enum ExitCode {
     OK(0),
-    /** Something unexpected; the log says what. */
+    /** An unexpected error; see the log. */
     INTERNAL_ERROR(1),
-    /** The command line, or the configuration, is wrong. */
+    /** The command line or the configuration is invalid. */
     USAGE(2),
-    /** No node answers: it does not run, or cannot be reached. */
+    /** The node is not running or is unreachable. */
     UNREACHABLE(3),
-    /** There is no leader, or no majority to have one. */
+    /** There is no leader or no quorum. */
     NO_LEADER(4),
     /** Refused because it would be unsafe. */
     REFUSED_UNSAFE(5),
-    /** A token, or other credentials, are not accepted. */
+    /** A token or other credential was rejected. */
     TOKEN(6),
-    /** The other side is not who it should be: identity, pin, certificate. */
+    /** The peer's identity could not be verified, for example by its certificate or CA pin. */
     IDENTITY(7),
-    /** No answer in time; the state is unknown. */
+    /** The operation timed out, and its outcome is unknown. */
     TIMEOUT(8),
-    /** Something of that name, or data of another cluster, is there already. */
+    /** Something with that name, or another cluster's data, already exists. */
     CONFLICT(9),
-    /** Versions that do not work together. */
+    /** The versions are incompatible. */
     VERSION_SKEW(10),
     /** Data failed verification. */
     CORRUPTION(11),
-    /** The cluster works, but not all of it. Of status, checks and what is done to all members. */
+    /**
+     * The cluster works but is degraded. Used by {@code status}, by checks, and by commands that act on all members.
+     */
     DEGRADED(12),
-    /** This host does not meet what a node needs. */
+    /** The host does not meet a node's requirements. */
     PREFLIGHT(13),
-    /** Disk or quota is used up. */
+    /** The disk or the quota is exhausted. */
     NO_SPACE(14),
-    /** Others have changed what it was based on; nothing was done, and it is safe to repeat. */
+    /** The operation conflicted with a concurrent change. It had no effect and is safe to retry. */
     OVERTAKEN(15),
     INTERRUPTED(130);
 
@@ -41,12 +43,12 @@ public enum ExitCode {
         this.number = number;
     }
 
-    /** What the process ends with. */
+    /** Returns the numeric exit status. */
     public int number() {
         return number;
     }
 
-    /** @return {@link #INTERNAL_ERROR} for a number that has no meaning */
+    /** Returns the exit code with the given number, or {@link #INTERNAL_ERROR} if the number is unknown. */
     public static ExitCode of(int number) {
         for (ExitCode code : values()) {
             if (code.number == number) {

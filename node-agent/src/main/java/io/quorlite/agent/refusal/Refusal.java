@@ -1,6 +1,6 @@
 package io.quorlite.agent.refusal;
 
-/** Why the agent will not, or cannot, do what was asked: a message for a person, and codes for programs. */
+/** An expected failure of the agent, with a message for the user, an exit code and a machine-readable error code. */
 public final class Refusal extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -13,8 +13,10 @@ public final class Refusal extends RuntimeException {
     }
 
     /**
-     * @param code a word for programs, finer than the exit code
-     * @param hint what to do about it, empty where the message says it
+     * Creates an error.
+     *
+     * @param code a machine-readable identifier that is more specific than the exit code
+     * @param hint the suggested remedy, or empty if the message includes it
      */
     public Refusal(ExitCode exitCode, String code, String message, String hint) {
         super(message, null, false, false);
@@ -35,7 +37,7 @@ public final class Refusal extends RuntimeException {
         return hint;
     }
 
-    /** What is shown: the message, and the hint where there is one. */
+    /** Returns the text to display: the message, followed by the hint if there is one. */
     public String text() {
         return hint.isEmpty() ? message() : message() + "\n" + hint;
     }

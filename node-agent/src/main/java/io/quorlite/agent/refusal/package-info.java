@@ -1,5 +1,6 @@
 /**
- * What goes wrong in words for a person, and the exit code that goes with it. Known to all of the agent, knows nobody.
+ * The agent's user-facing errors and exit codes. All other packages of the agent may depend on this one, which depends
+ * on none of them.
  */
 @NullMarked
 package io.quorlite.agent.refusal;

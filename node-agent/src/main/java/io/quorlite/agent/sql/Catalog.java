@@ -9,7 +9,7 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What tables and views a database has. */
+/** Queries a database's tables, views and columns. */
 final class Catalog {
     private static final String ALL = "(SELECT type, name, tbl_name, sql FROM sqlite_schema"
             + " UNION ALL SELECT type, name, tbl_name, sql FROM sqlite_temp_schema)";
@@ -20,7 +20,7 @@ final class Catalog {
         this.connection = connection;
     }
 
-    /** Names of tables and views, in their order. */
+    /** Returns the names of the tables and views in alphabetical order. */
     List<String> tables() throws SQLException {
         return texts("SELECT name FROM " + ALL
                 + " WHERE type IN ('table', 'view') AND name NOT LIKE 'sqlite\\_%' ESCAPE '\\' ORDER BY lower(name)");
@@ -30,7 +30,7 @@ final class Catalog {
         return tables().stream().anyMatch(table::equalsIgnoreCase);
     }
 
-    /** The statements that made a table and what hangs on it, or all of them for an empty name. */
+    /** Returns the CREATE statements of a table and its indexes and triggers, or of everything if the name is empty. */
     List<String> schema(String table) throws SQLException {
         return texts(
                 "SELECT sql FROM " + ALL + " WHERE sql IS NOT NULL AND (?1 = '' OR lower(tbl_name) = lower(?1))",

@@ -3,14 +3,14 @@ package io.quorlite.agent.sql;
 import java.math.BigDecimal;
 import java.util.HexFormat;
 
-/** What a cell's value looks like in text. Pure. */
+/** Formats cell values as text. Does no I/O. */
 final class CellText {
     private static final double PLAIN_MIN = 1e-5;
     private static final double PLAIN_MAX = 1e15;
 
     private CellText() {}
 
-    /** A value that is not null: texts as they are, blobs as SQL writes them. */
+    /** Formats a non-null value. Strings are unchanged, and blobs become SQL hex literals. */
     static String of(Object value) {
         if (value instanceof byte[] blob) {
             return "x'" + HexFormat.of().formatHex(blob) + "'";
@@ -20,7 +20,7 @@ final class CellText {
                 : String.valueOf(value);
     }
 
-    /** The shortest that is read back as the same number, as SQLite reads it. */
+    /** Formats a double in the shortest form that SQLite parses back to the same value. */
     private static String number(double value) {
         if (Double.isInfinite(value)) {
             return value > 0 ? "9e999" : "-9e999";
@@ -31,9 +31,9 @@ final class CellText {
     }
 
     /**
-     * Fit to be shown: what would move the cursor, change colours or the order of letters, or end the line, is written as an escape.
+     * Makes text safe for a terminal by escaping control characters, line separators and bidirectional overrides.
      *
-     * @param lines whether ends of lines stay
+     * @param lines whether to keep newlines and tabs
      */
     static String visible(String text, boolean lines) {
         int i = 0;

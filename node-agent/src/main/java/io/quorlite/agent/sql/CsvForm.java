@@ -14,20 +14,20 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a file of CSV is written, which no file says: found out from what is in it.
+ * The detected encoding and separator of a CSV file.
  *
- * @param mark bytes before the text that say how it is encoded
- * @param lead characters before the first row: Excel's line {@code sep=;}
+ * @param mark the length of the byte-order mark in bytes
+ * @param lead the number of characters before the first row, for Excel's {@code sep=;} line
  */
 record CsvForm(Charset charset, int mark, int lead, char separator) {
     private static final String SEPARATORS = ",;\t|";
 
-    /** What Windows' programs mean by "ANSI" in western Europe and America. */
+    /** The "ANSI" code page of Windows in Western Europe and the Americas. */
     private static final Charset WINDOWS = Charset.forName("windows-1252");
 
     private static final int HEAD_BYTES = 4_096;
 
-    /** Rows whose cells are counted for each separator. */
+    /** The number of rows that are sampled for each candidate separator. */
     private static final int SAMPLE_ROWS = 50;
 
     static CsvForm of(Path file) throws IOException {
@@ -58,7 +58,7 @@ record CsvForm(Charset charset, int mark, int lead, char separator) {
         if (begins(head, 0xfe, 0xff)) {
             return new CsvForm(StandardCharsets.UTF_16BE, 2, 0, ',');
         }
-        int[] zeros = new int[2]; // of the letters of western languages, one byte in two
+        int[] zeros = new int[2]; // in UTF-16, every other byte of Latin text is zero
         for (int i = 0; i < head.length; i++) {
             zeros[i % 2] += head[i] == 0 ? 1 : 0;
         }
@@ -81,7 +81,7 @@ record CsvForm(Charset charset, int mark, int lead, char separator) {
         try (Reader in = new InputStreamReader(Files.newInputStream(file), StandardCharsets.UTF_8.newDecoder())) {
             char[] buffer = new char[HEAD_BYTES];
             while (in.read(buffer) >= 0) {
-                // it can be read
+                // Only checks that the whole file decodes.
             }
             return true;
         } catch (CharacterCodingException e) {
@@ -89,7 +89,10 @@ record CsvForm(Charset charset, int mark, int lead, char separator) {
         }
     }
 
-    /** The one that gives all rows the same number of cells, and most of them; else the one that the first row has most of. */
+    /**
+     * Detects the separator. Prefers one that gives all rows the same number of cells, and then the one that gives the
+     * first row the most cells.
+     */
     private static char separator(Path file, CsvForm text) throws IOException {
         char best = ',';
         int most = 1;
@@ -103,7 +106,7 @@ record CsvForm(Charset charset, int mark, int lead, char separator) {
         return best;
     }
 
-    /** Even rows count for more than any number of cells. */
+    /** Scores a separator by the first row's cell count. Equal cell counts in all rows outweigh any cell count. */
     private static int cells(Path file, CsvForm form) throws IOException {
         try (Reader in = form.open(file)) {
             CsvReader rows = new CsvReader(in, form.separator);
@@ -118,11 +121,11 @@ record CsvForm(Charset charset, int mark, int lead, char separator) {
             }
             return first > 1 && even ? first + Short.MAX_VALUE : first;
         } catch (Refusal e) {
-            return 0; // quotes stand elsewhere
+            return 0; // quoting errors rule this separator out
         }
     }
 
-    /** The file's rows, from the first one on. */
+    /** Opens the file, positioned at its first row. */
     Reader open(Path file) throws IOException {
         InputStream bytes = Files.newInputStream(file);
         try {
@@ -138,7 +141,7 @@ record CsvForm(Charset charset, int mark, int lead, char separator) {
         }
     }
 
-    /** For a person, who can see whether it is right. */
+    /** Describes the detected format, so that the user can check it. */
     String words() {
         String between = switch (separator) {
             case ',' -> "commas";

@@ -19,11 +19,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code .import}: the rows of a CSV file as those of a table, all or none. Its first row names the columns. Each cell stays the text that
- * it is: 007 keeps its zeros, 1,50 its comma and 01/02/2024 its secret.
+ * {@code .import}: imports a CSV file into a table atomically. By default, the first row names the columns. Cells are
+ * imported as text without conversion, so 007, 1,50 and 01/02/2024 stay as they are.
  */
 final class CsvImport {
-    /** Rows that go to the database at once. */
+    /** The maximum number of rows per JDBC batch. */
     private static final int BATCH_ROWS = 1_000;
 
     private static final int BATCH_CHARS = 128 << 10;
@@ -33,7 +33,11 @@ final class CsvImport {
     private final Catalog catalog;
     private final AtomicBoolean cancelled = new AtomicBoolean();
 
-    /** @param transactionBytesMax see {@link Database#transactionBytesMax} */
+    /**
+     * Creates the importer.
+     *
+     * @param transactionBytesMax see {@link Database#transactionBytesMax}
+     */
     CsvImport(Connection connection, long transactionBytesMax) {
         this.connection = connection;
         this.transactionBytesMax = transactionBytesMax;
@@ -76,9 +80,9 @@ final class CsvImport {
         }
     }
 
-    /** @return what was done, for a person */
+    /** Runs the import and returns a summary for the user. */
     String run(List<String> arguments) throws SQLException, IOException {
-        cancelled.set(false); // that was for what ran before
+        cancelled.set(false); // an earlier cancel does not apply
         Wish wish = Wish.of(arguments);
         CsvForm form = CsvForm.of(wish.file);
         try (Reader in = form.open(wish.file)) {
@@ -104,7 +108,7 @@ final class CsvImport {
         }
     }
 
-    /** Ends the import that is under way. From any thread. */
+    /** Cancels the running import. May be called from any thread. */
     void cancel() {
         cancelled.set(true);
     }
@@ -124,7 +128,7 @@ final class CsvImport {
         T run() throws SQLException, IOException;
     }
 
-    /** In a transaction, or in a savepoint of the one that is open. */
+    /** Runs {@code work} atomically: in a new transaction, or in a savepoint if a transaction is open. */
     private <T> T whole(Work<T> work) throws SQLException, IOException {
         boolean own = begin();
         boolean done = false;
@@ -140,7 +144,7 @@ final class CsvImport {
         }
     }
 
-    /** Whether no transaction was open. */
+    /** Begins a transaction and returns true or, if one is already open, sets a savepoint and returns false. */
     private boolean begin() throws SQLException {
         try {
             execute("BEGIN");
@@ -151,11 +155,14 @@ final class CsvImport {
         }
     }
 
-    /** Rows that are too many for one transaction fill another table, which then becomes the one that is meant, or is added to it. */
+    /**
+     * Imports a file that is too large for one transaction. The rows go into a staging table, which is then renamed to
+     * the target table or appended to it.
+     */
     private String throughAnother(Content content, boolean exists) throws SQLException, IOException {
         String table = Names.quoted(content.wish.table);
         String meanwhile = "import into " + content.wish.table;
-        execute("DROP TABLE IF EXISTS " + Names.quoted(meanwhile)); // of one that was interrupted by force
+        execute("DROP TABLE IF EXISTS " + Names.quoted(meanwhile)); // left over from a killed import
         create(meanwhile, content.columns);
         boolean done = false;
         try {
@@ -186,13 +193,13 @@ final class CsvImport {
         }
     }
 
-    /** Behind a failure, which is what is told. */
+    /** Runs cleanup statements after a failure. Their errors are ignored, so that the original failure is reported. */
     private void undo(String sql) {
         for (String one : sql.split("; ")) {
             try {
                 execute(one);
             } catch (SQLException e) {
-                // the transaction has ended by itself, or nobody is there any more
+                // The transaction has already been rolled back, or the connection is lost.
             }
         }
     }
@@ -233,7 +240,7 @@ final class CsvImport {
         }
     }
 
-    /** The next row that has something in it, which begins behind so many lines. */
+    /** Returns the next non-empty row that starts after the first {@code skip} lines, or null at the end. */
     private static @Nullable CsvRow next(CsvReader rows, int skip) throws IOException {
         CsvRow row;
         do {
@@ -242,7 +249,7 @@ final class CsvImport {
         return row;
     }
 
-    /** Spreadsheets put separators behind the last name where a cell farther to the right was once used. */
+    /** Returns the column names in a header row. Trailing empty cells, which spreadsheets often add, are dropped. */
     private static List<String> names(CsvRow header) {
         List<String> names = header.cells().stream()
                 .map(cell -> cell == null ? "" : cell.strip())
@@ -294,7 +301,7 @@ final class CsvImport {
                 + Stream.generate(() -> "?").limit(columns.size()).collect(Collectors.joining(", ")) + ")";
     }
 
-    /** Returns how many characters it has. */
+    /** Adds a row to the batch and returns its length in characters. */
     private static int add(PreparedStatement insert, CsvRow row, List<String> columns, int header) throws SQLException {
         List<@Nullable String> cells = row.cells();
         for (int i = columns.size(); i < cells.size(); i++) {

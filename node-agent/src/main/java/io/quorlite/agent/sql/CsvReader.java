@@ -9,9 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads rows of CSV, whatever ends its lines. For one thread. */
+/** A CSV parser that accepts LF, CRLF and CR line endings. Not thread-safe. */
 final class CsvReader {
-    /** More is no cell, but a quote that nobody closed. */
+    /** The length limit of a cell. A longer cell most likely comes from an unclosed quote. */
     private static final int CELL_CHARS_MAX = 16 << 20;
 
     private static final int END = -1;
@@ -26,9 +26,9 @@ final class CsvReader {
     }
 
     /**
-     * The next row; null at the end.
+     * Returns the next row, or null at the end.
      *
-     * @throws Refusal if a quote is not closed, or closed before the cell's end
+     * @throws Refusal if a quote is not closed, or text follows a closing quote
      */
     @Nullable CsvRow next() throws IOException {
         int first = in.read();
@@ -42,7 +42,7 @@ final class CsvReader {
         do {
             StringBuilder cell = new StringBuilder();
             end = in.read();
-            while (end == ' ') { // which people type before a quote, too
+            while (end == ' ') { // spaces may precede an opening quote
                 cell.append(' ');
                 end = in.read();
             }
@@ -53,7 +53,7 @@ final class CsvReader {
         return new CsvRow(start, cells);
     }
 
-    /** Reads a cell that begins with {@code next}; returns what ends it. */
+    /** Reads an unquoted cell that starts with {@code next}, and returns the terminating character. */
     private int plain(StringBuilder cell, int next) throws IOException {
         int c = next;
         while (c != separator && !isEnd(c)) {

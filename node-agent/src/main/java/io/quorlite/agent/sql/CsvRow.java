@@ -4,11 +4,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * @param line that it begins on, from 1
- * @param cells null where there is nothing between two separators, not even quotes
+ * One row of a CSV file.
+ *
+ * @param line the 1-based line on which the row starts
+ * @param cells the cells; an empty unquoted cell is null
  */
 record CsvRow(int line, List<@Nullable String> cells) {
-    /** Whether nothing is in it: spreadsheets leave such rows, of separators alone. */
+    /** Returns whether all cells are blank. Spreadsheets export such rows. */
     boolean isEmpty() {
         return cells.stream().allMatch(cell -> cell == null || cell.isBlank());
     }

@@ -5,8 +5,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rows as RFC 4180 has them, but for the ends of lines, which are those of this system's tools. An empty text is {@code ""}, and null is
- * nothing. A cell that a spreadsheet would take for a formula is the user's text, and stays.
+ * Writes rows as RFC 4180 CSV, but with LF line endings. An empty string is {@code ""}, and null is an empty field.
+ * Cells that a spreadsheet would interpret as formulas are not escaped.
  */
 final class CsvWriter implements RowsWriter {
     private final PrintWriter out;

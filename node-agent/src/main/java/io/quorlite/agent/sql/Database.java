@@ -7,31 +7,34 @@ import java.sql.SQLException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a shell works on. For one thread, but for {@link #cancel}. */
+/** The database that a shell operates on. Not thread-safe, except for {@link #cancel}. */
 public interface Database extends AutoCloseable {
     Connection connection();
 
     /**
-     * Called before each statement; may take its time.
+     * Prepares the database for a statement. Called before each statement, and may be slow.
      *
-     * @param names that are in the statement, each once, in their order and in small letters; keywords are among them
+     * @param names the statement's distinct identifiers and keywords, in order and in lower case
      */
     default void prepare(List<String> names) throws SQLException, IOException {}
 
-    /** Why it has ended what ran on its connection, if it did since this was last asked; null if not. */
+    /** Returns and clears the reason why this database aborted a statement, or returns null if it has not. */
     default @Nullable Refusal takeRefusal() {
         return null;
     }
 
-    /** How large a file of rows may be for one transaction; larger ones come in several, and are seen at once all the same. */
+    /**
+     * Returns the size in bytes of the largest file that is imported in one transaction. Larger files take several
+     * transactions but still become visible atomically.
+     */
     default long transactionBytesMax() {
         return Long.MAX_VALUE;
     }
 
-    /** Ends a {@link #prepare} that is under way. */
+    /** Cancels a running {@link #prepare}. */
     default void cancel() {}
 
-    /** What it can do beyond SQL. */
+    /** Returns the additional dot commands of this database. */
     default List<DotCommand> commands() {
         return List.of();
     }

@@ -5,18 +5,20 @@ import java.sql.SQLException;
 import java.util.List;
 
 /**
- * A command of the shell, which begins with a dot.
+ * A shell command that starts with a dot.
  *
- * @param name without the dot
- * @param arguments as its help shows them
+ * @param name the name without the dot
+ * @param arguments the argument synopsis for the help
  */
 public record DotCommand(String name, String arguments, String description, Action action) {
-    /** What it does. */
+    /** The implementation of a dot command. */
     @FunctionalInterface
     public interface Action {
         /**
-         * @return what to print, empty for nothing
-         * @throws io.quorlite.agent.refusal.Refusal if the arguments are wrong
+         * Runs the command.
+         *
+         * @return the text to print, or an empty string
+         * @throws io.quorlite.agent.refusal.Refusal if the arguments are invalid
          */
         String run(List<String> arguments) throws SQLException, IOException;
     }

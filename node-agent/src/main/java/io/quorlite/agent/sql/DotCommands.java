@@ -10,7 +10,7 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The shell's commands: those that all databases have, and what this one adds. */
+/** The shell's dot commands: the built-in ones and those that the database adds. */
 final class DotCommands {
     private static final Pattern WORD = Pattern.compile("\"([^\"]*)\"|'([^']*)'|(\\S+)");
 
@@ -38,7 +38,7 @@ final class DotCommands {
         });
     }
 
-    /** Ends what is under way. From any thread. */
+    /** Cancels the running command. May be called from any thread. */
     void cancel() {
         csvImport.cancel();
     }
@@ -63,7 +63,7 @@ final class DotCommands {
         return over;
     }
 
-    /** @return what to print */
+    /** Runs a dot command and returns the text to print. */
     String run(String line) throws SQLException, IOException {
         List<String> words = words(line);
         String name = words.get(0).substring(1).toLowerCase(Locale.ROOT);
@@ -76,7 +76,7 @@ final class DotCommands {
         throw new Refusal(ExitCode.USAGE, "NO_COMMAND", "There is no command " + words.get(0) + ".", "See: .help");
     }
 
-    /** A semicolon at the end is a habit, and means nothing. */
+    /** Splits a line into words, honouring quotes and ignoring trailing semicolons. */
     private static List<String> words(String line) {
         List<String> words = new ArrayList<>();
         Matcher word = WORD.matcher(line.replaceFirst("[;\\s]+$", ""));

@@ -8,11 +8,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Each result as an array with an object for each row. Texts are texts, whatever they look like. A blob is {@code {"base64": "…"}}, and
- * an integer that many readers of JSON would round is a text.
+ * Writes each result as a JSON array with one object per row. Text values are always strings, even if they look like
+ * JSON. A blob is {@code {"base64": "…"}}, and an integer that a double cannot represent safely is a string.
  */
 final class JsonWriter implements RowsWriter {
-    /** Beyond it not every integer is a double. */
+    /** The largest integer that JSON readers based on doubles handle exactly. */
     private static final long EXACT_MAX = (1L << 53) - 1;
 
     private final PrintWriter out;
@@ -30,7 +30,7 @@ final class JsonWriter implements RowsWriter {
         out.print('[');
     }
 
-    /** As SQLite does it where it must tell columns apart. */
+    /** Makes a duplicate column name unique by appending {@code :N}, as SQLite does. */
     private static String unique(String column, Set<String> taken) {
         String name = column;
         for (int i = 1; !taken.add(name); i++) {

@@ -4,7 +4,7 @@ import java.io.PrintWriter;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** One cell a line, whole: for long values. */
+/** Writes each cell on its own line without truncation, which suits long values. */
 final class LineWriter implements RowsWriter {
     private final PrintWriter out;
     private List<String> columns = List.of();

@@ -6,14 +6,14 @@ import java.io.PrintWriter;
 import java.util.Arrays;
 import java.util.Locale;
 
-/** How results are written. */
+/** The output formats of the shell. */
 public enum Mode {
     TABLE,
     CSV,
     JSON,
     LINE;
 
-    /** As people type it. */
+    /** Returns the lower-case name that {@code .mode} accepts. */
     public String word() {
         return name().toLowerCase(Locale.ROOT);
     }

@@ -1,10 +1,10 @@
 package io.quorlite.agent.sql;
 
-/** Names in SQL. */
+/** Quoting of SQL identifiers. */
 public final class Names {
     private Names() {}
 
-    /** A name as SQL takes it, whatever is in it. */
+    /** Quotes any string as an SQL identifier. */
     public static String quoted(String name) {
         return '"' + name.replace("\"", "\"\"") + '"';
     }

@@ -3,9 +3,13 @@ package io.quorlite.agent.sql;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the rows of one result as they come. For one thread. */
+/** Writes the rows of one result as they arrive. Not thread-safe. */
 interface RowsWriter {
-    /** @param columns their names */
+    /**
+     * Starts a result.
+     *
+     * @param columns the column names
+     */
     void begin(List<String> columns);
 
     void row(@Nullable Object[] cells);

@@ -1,28 +1,36 @@
 package io.quorlite.agent.sql;
 
 /**
- * How a shell writes.
+ * The output settings of a shell.
  *
- * @param headers whether columns' names come first, where the mode has a line for them
- * @param cellWidth characters of a table's cell that are shown; 0 for all
- * @param lineWidth places that a terminal's line has, into which tables are fitted; 0 for any number
- * @param terminal whether a terminal gets the output
- * @param ellipsis stands for what is cut off
+ * @param headers whether to print column names, in modes that have a header line
+ * @param cellWidth the number of characters shown per table cell, or 0 for all
+ * @param lineWidth the terminal width that tables are fitted to, or 0 for no limit
+ * @param terminal whether the output goes to a terminal
+ * @param ellipsis the marker for truncated text
  */
 public record Settings(Mode mode, boolean headers, int cellWidth, int lineWidth, boolean terminal, String ellipsis) {
     private static final int TERMINAL_CELL_WIDTH = 80;
 
-    /** @param symbols whether the terminal can show more than ASCII */
+    /**
+     * Returns the settings for an interactive terminal.
+     *
+     * @param symbols whether the terminal can display non-ASCII characters
+     */
     public static Settings forTerminal(Mode mode, boolean symbols) {
         return new Settings(mode, true, TERMINAL_CELL_WIDTH, 0, true, symbols ? "…" : "~");
     }
 
-    /** For a file, or another program: nothing is cut. */
+    /** Returns the settings for a file or pipe, which truncate nothing. */
     public static Settings forPipe(Mode mode, boolean headers) {
         return new Settings(mode, headers, 0, 0, false, "");
     }
 
-    /** @param shown whether a terminal gets the output all the same */
+    /**
+     * Returns a copy with the terminal flag set.
+     *
+     * @param shown whether the output goes to a terminal, although the shell is not interactive
+     */
     public Settings onTerminal(boolean shown) {
         return new Settings(mode, headers, cellWidth, lineWidth, shown, ellipsis);
     }

@@ -13,7 +13,10 @@ import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Takes statements and dot commands, from a script or from a person. For one thread, but for {@link #cancel}. */
+/**
+ * Runs SQL statements and dot commands from a script or an interactive prompt. Not thread-safe, except for
+ * {@link #cancel}.
+ */
 public final class Shell {
     private static final Pattern HABITS = Pattern.compile("\\s*(quit|exit|help)\\s*;?\\s*", Pattern.CASE_INSENSITIVE);
 
@@ -25,7 +28,11 @@ public final class Shell {
     private final SqlCompleter completer;
     private boolean oneLine;
 
-    /** @param unread whether nobody reads {@code out} any more, and the rest need not be written */
+    /**
+     * Creates a shell.
+     *
+     * @param unread reports whether the reader of {@code out} has gone, so that output can stop
+     */
     public Shell(Database database, PrintWriter out, Settings settings, BooleanSupplier unread) {
         this.database = database;
         this.runner = new StatementRunner(database, out, unread);
@@ -39,15 +46,15 @@ public final class Shell {
     }
 
     /**
-     * Runs all of a script, or until {@code .quit}.
+     * Runs a script until its end or {@code .quit}.
      *
-     * @throws Refusal the first failure, with the line that it is on; nothing behind it was run
+     * @throws Refusal at the first failure, with its line number; later statements are not run
      */
     public void run(Reader script) throws IOException {
         run(new BufferedReader(script));
     }
 
-    /** The same for what was typed as an argument. */
+    /** Runs the statements of a command-line argument, stopping at the first failure. */
     public void run(String text) throws IOException {
         oneLine = !text.strip().contains("\n");
         run(new BufferedReader(new StringReader(text)));
@@ -68,21 +75,25 @@ public final class Shell {
         return line.startsWith("\ufeff") ? line.substring(1) : line;
     }
 
-    /** What a person types on: null at the end of the input. */
+    /** A source of interactive input. */
     public interface Prompt {
         /**
-         * @param unfinished whether this goes on with a statement
-         * @return one line or more
+         * Reads input.
+         *
+         * @param unfinished whether the input continues a statement
+         * @return one or more lines, or null at the end of input
          */
         @Nullable String read(boolean unfinished) throws IOException;
 
-        /** Places that a line has; 0 where that is not known. */
+        /** Returns the terminal width in columns, or 0 if it is unknown. */
         int width();
 
         void failed(Refusal failure);
     }
 
-    /** Goes on, whatever fails, until the input's end or {@code .quit}. */
+    /**
+     * Runs the interactive loop until the end of input or {@code .quit}. Failures are reported and do not end the loop.
+     */
     public void converse(Prompt prompt) throws IOException {
         String typed;
         while (!commands.isOver() && (typed = prompt.read(reader.isInside())) != null) {
@@ -91,14 +102,17 @@ public final class Shell {
                 for (String line : typed.split("\n", -1)) {
                     take(line, 0, true);
                 }
-            } catch (RuntimeException failure) { // whatever it is, the tables that were made here stay
+            } catch (RuntimeException failure) { // keep the session, and its temporary tables, on any error
                 reader.clear();
                 prompt.failed(Diagnosis.refusal(failure));
             }
         }
     }
 
-    /** What people type at other prompts. */
+    /**
+     * Returns whether the line is {@code quit}, {@code exit} or {@code help} without the dot, as other shells accept
+     * them.
+     */
     static boolean isHabit(String line) {
         return HABITS.matcher(line).matches();
     }
@@ -117,7 +131,7 @@ public final class Shell {
         try {
             String said = commands.run(line);
             if (!said.isEmpty()) {
-                out.print(CellText.visible(said, true) + '\n'); // names come from files, too
+                out.print(CellText.visible(said, true) + '\n'); // names may come from untrusted files
             }
             out.flush();
         } catch (SQLException | IOException | StorageException | Refusal e) {
@@ -137,24 +151,28 @@ public final class Shell {
     }
 
     private Refusal refusal(Exception failure) {
-        Refusal reason = database.takeRefusal(); // SQLite only knows that it was interrupted
+        Refusal reason = database.takeRefusal(); // SQLite reports only an interrupt
         if (reason != null) {
             return reason;
         }
         return failure instanceof SQLException said ? SqlRefusal.of(said) : Diagnosis.refusal(failure);
     }
 
-    /** @param line 0 where there is no telling */
+    /**
+     * Adds the line number to an error and escapes its text.
+     *
+     * @param line the line number, or 0 if it is unknown
+     */
     private Refusal at(int line, Refusal failure) {
         String place = line == 0 || oneLine ? "" : "line " + line + ": ";
-        return new Refusal( // which may name columns and tables
+        return new Refusal( // the text may contain untrusted names
                 failure.exitCode(),
                 failure.code(),
                 CellText.visible(place + failure.getMessage(), true),
                 CellText.visible(failure.hint(), true));
     }
 
-    /** Ends the statement that is under way; does nothing where none is. */
+    /** Cancels the running statement or command, if there is one. */
     public void cancel() throws SQLException {
         commands.cancel();
         runner.cancel();

@@ -9,7 +9,7 @@ import org.jline.reader.Completer;
 import org.jline.reader.LineReader;
 import org.jline.reader.ParsedLine;
 
-/** Proposes commands of the shell, tables, the columns of those that the statement names, and SQL's words. */
+/** Tab completion for dot commands, table names, the columns of the statement's tables, and SQL keywords. */
 final class SqlCompleter implements Completer {
     private static final List<String> KEYWORDS = List.of(
             "SELECT",
@@ -62,8 +62,10 @@ final class SqlCompleter implements Completer {
     }
 
     /**
-     * @param index of the word that is typed
-     * @param begun what there is of it
+     * Returns the completion candidates.
+     *
+     * @param index the index of the word being typed
+     * @param begun the part of that word typed so far
      */
     List<String> proposals(String text, int index, String begun) {
         if (text.startsWith(".") && index == 0) {
@@ -82,11 +84,11 @@ final class SqlCompleter implements Completer {
             StatementReader words = new StatementReader();
             words.add(text);
             List<String> named = tables.stream().filter(words::names).toList();
-            for (String table : named.isEmpty() ? tables : named) { // columns come before FROM
+            for (String table : named.isEmpty() ? tables : named) { // columns are typed before FROM
                 proposals.addAll(catalog.columns(table));
             }
         } catch (SQLException e) {
-            // there is less to propose
+            // Offer the candidates found so far.
         }
         boolean small = !begun.isEmpty() && Character.isLowerCase(begun.charAt(0));
         KEYWORDS.forEach(word -> proposals.add(small ? word.toLowerCase(Locale.ROOT) : word));

@@ -4,16 +4,19 @@ import org.jline.reader.EOFError;
 import org.jline.reader.ParsedLine;
 import org.jline.reader.impl.DefaultParser;
 
-/** Tells the line editor what a word is, and when Enter goes on with a statement rather than running it. */
+/** Tells the line editor how to split words, and whether Enter continues a statement or runs it. */
 final class SqlParser extends DefaultParser {
     private static final String BETWEEN_WORDS = "(),;=<>+-*/%|.\"'`[]";
 
     SqlParser() {
-        setQuoteChars(new char[0]); // a text is no word, and has no escapes
+        setQuoteChars(new char[0]); // no shell-style quoting or escapes
         setEscapeChars(new char[0]);
     }
 
-    /** A dot begins the shell's commands; elsewhere it stands between a table and its column. */
+    /**
+     * Returns whether a character separates words. A dot does, except at the start of the line, where it begins a dot
+     * command.
+     */
     @Override
     public boolean isDelimiterChar(CharSequence buffer, int at) {
         char c = buffer.charAt(at);

@@ -6,9 +6,9 @@ import java.sql.SQLException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** What a database said, for whoever typed the command. Pure. */
+/** Converts an {@code SQLException} to a user-facing error with an exit code. Does no I/O. */
 public final class SqlRefusal {
-    /** SQLite's driver says of each error what kind it is, and has SQLite's own words behind it. */
+    /** Extracts SQLite's own message from the SQLite driver's, which prefixes the error code and its description. */
     private static final Pattern SQLITE_MESSAGE = Pattern.compile("\\[SQLITE_\\w+\\] .*? \\((.*)\\)", Pattern.DOTALL);
 
     private SqlRefusal() {}

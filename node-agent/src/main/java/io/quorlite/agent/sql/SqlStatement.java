@@ -3,9 +3,9 @@ package io.quorlite.agent.sql;
 import java.util.List;
 
 /**
- * One statement.
+ * One SQL statement.
  *
- * @param line that it begins on, from 1
- * @param words all names and keywords in it, each once, in their order and in small letters
+ * @param line the 1-based line on which it starts
+ * @param words its distinct identifiers and keywords, in order and in lower case
  */
 record SqlStatement(String text, int line, List<String> words) {}

@@ -10,15 +10,17 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds where statements end in lines that come one after the other: at semicolons, but not at those in texts, names, comments and the
- * bodies of triggers. Each character is looked at once. Not thread-safe.
+ * Splits input lines into SQL statements in a single pass. A semicolon ends a statement unless it is in a string, a
+ * quoted identifier, a comment or a trigger body. Not thread-safe.
  */
 final class StatementReader {
     private static final char NONE = 0;
     private static final char LINE_COMMENT = '-';
     private static final char COMMENT = '*';
 
-    /** {@code EXPLAIN QUERY PLAN CREATE TEMP TRIGGER}: a trigger is known by one of so many words. */
+    /**
+     * The number of leading words that can identify a trigger, as in {@code EXPLAIN QUERY PLAN CREATE TEMP TRIGGER}.
+     */
     private static final int TRIGGER_WORDS = 6;
 
     private final Deque<SqlStatement> whole = new ArrayDeque<>();
@@ -30,12 +32,12 @@ final class StatementReader {
     private char previous = NONE;
     private boolean begun;
     private boolean trigger;
-    private boolean behindSemicolon; // in a trigger's body
-    private boolean ended; // the same, with END behind that
+    private boolean behindSemicolon; // just after a semicolon in a trigger body
+    private boolean ended; // just after "; END" in a trigger body
     private int line;
     private int start;
 
-    /** Takes the next line, without its end. */
+    /** Consumes the next line, without its line terminator. */
     void add(String next) {
         line++;
         for (int i = 0; i < next.length(); i++) {
@@ -44,22 +46,22 @@ final class StatementReader {
         step('\n');
     }
 
-    /** The next whole statement; null where there is none yet. */
+    /** Returns the next complete statement, or null if there is none yet. */
     @Nullable SqlStatement next() {
         return whole.poll();
     }
 
-    /** Whether the statement that has begun names this. */
+    /** Returns whether the unfinished statement contains the identifier. */
     boolean names(String name) {
         return words.contains(name.toLowerCase(Locale.ROOT));
     }
 
-    /** Whether a statement has begun that has no end yet. */
+    /** Returns whether a statement or block comment is unfinished. */
     boolean isInside() {
         return begun || inside == COMMENT;
     }
 
-    /** Ends the input: what has begun is a statement, without a semicolon. */
+    /** Marks the end of input. An unfinished statement becomes complete without a semicolon. */
     void end() {
         if (begun) {
             endWord();
@@ -68,7 +70,7 @@ final class StatementReader {
         reset();
     }
 
-    /** Forgets what has begun, and what has not been asked for. */
+    /** Discards the unfinished statement and all queued statements. */
     void clear() {
         whole.clear();
         reset();
@@ -97,7 +99,7 @@ final class StatementReader {
             inside = LINE_COMMENT;
         } else if (c == '*' && before == '/') {
             inside = COMMENT;
-            previous = NONE; // the next slash does not end it
+            previous = NONE; // so that a slash right after the opener does not close it
         } else if (Character.isLetterOrDigit(c) || c == '_' || c == '$') {
             begin();
             word.append(c);
@@ -125,7 +127,7 @@ final class StatementReader {
     }
 
     private void symbol(char c) {
-        if (Character.isWhitespace(c) || c == '-' || c == '/') { // which may begin a comment
+        if (Character.isWhitespace(c) || c == '-' || c == '/') { // these may start a comment
             return;
         }
         if (c == ';') {

@@ -11,9 +11,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Runs statements and writes what they give, row by row. For one thread, but for {@link #cancel}. */
+/** Runs statements and streams their results. Not thread-safe, except for {@link #cancel}. */
 final class StatementRunner {
-    /** From one look whether anybody still reads to the next. */
+    /** The number of rows between checks for a closed output pipe. */
     private static final int LOOK_ROWS = 1_000;
 
     private static final Set<String> CHANGES = Set.of("insert", "update", "delete", "replace");
@@ -23,14 +23,22 @@ final class StatementRunner {
     private final BooleanSupplier unread;
     private final AtomicReference<@Nullable Statement> running = new AtomicReference<>();
 
-    /** @param unread whether nobody reads {@code out} any more */
+    /**
+     * Creates the runner.
+     *
+     * @param unread reports whether the reader of {@code out} has gone
+     */
     StatementRunner(Database database, PrintWriter out, BooleanSupplier unread) {
         this.database = database;
         this.out = out;
         this.unread = unread;
     }
 
-    /** @param told whether a person wants to know how many rows there were, or were changed */
+    /**
+     * Runs one statement.
+     *
+     * @param told whether to print the number of returned or changed rows
+     */
     void run(SqlStatement sql, Settings settings, boolean told) throws SQLException, IOException {
         database.prepare(sql.words());
         try (Statement statement = database.connection().createStatement()) {
@@ -73,7 +81,7 @@ final class StatementRunner {
         return count;
     }
 
-    /** Ends what is under way; does nothing where nothing is. */
+    /** Cancels the running statement, if there is one. */
     void cancel() throws SQLException {
         database.cancel();
         Statement statement = running.get();

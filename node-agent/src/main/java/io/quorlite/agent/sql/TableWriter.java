@@ -8,21 +8,21 @@ import org.jline.utils.WCWidth;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Columns side by side, as wide as what the first rows have in them; a wider cell that comes later moves its own line alone. Each row is
- * one line.
+ * Writes rows as an aligned table, one line per row. Column widths are measured on the first rows; a wider cell later
+ * shifts only its own line.
  */
 final class TableWriter implements RowsWriter {
     static final String NULL = "NULL";
 
-    /** Rows, and characters in them, that are kept to know how wide columns are. */
+    /** The number of rows that are buffered to measure column widths. */
     private static final int MEASURED_ROWS_MAX = 500;
 
     private static final int MEASURED_CHARS_MAX = 1 << 20;
 
-    /** A column is not made narrower than that for the others' sake. */
+    /** The minimum width to which a column is shrunk to fit the terminal. */
     private static final int NARROWEST = 12;
 
-    /** Its name is shown whole up to so many characters. */
+    /** A column is not shrunk below the length of its name, up to this length. */
     private static final int NAME_MAX = 20;
 
     private final PrintWriter out;
@@ -76,7 +76,7 @@ final class TableWriter implements RowsWriter {
             return CellText.visible(CellText.of(cell), false);
         }
         String text = cell instanceof String whole
-                ? whole.substring(0, Math.min(whole.length(), max + 1)) // a megabyte is not looked at for a line
+                ? whole.substring(0, Math.min(whole.length(), max + 1)) // avoid escaping a huge value for one line
                 : CellText.of(cell);
         String shown = CellText.visible(text, false);
         if (shown.length() <= max) {
@@ -110,7 +110,9 @@ final class TableWriter implements RowsWriter {
         measured.clear();
     }
 
-    /** Takes from the widest columns, of equal ones from the right, until a row is a line or no more can be taken. */
+    /**
+     * Shrinks the widest columns, rightmost first, until a row fits the terminal or all columns are at their minimum.
+     */
     private void fit() {
         int[] least = new int[widths.length];
         for (int i = 0; i < widths.length; i++) {
@@ -146,7 +148,7 @@ final class TableWriter implements RowsWriter {
         return text.substring(0, end) + settings.ellipsis();
     }
 
-    /** Places that a terminal takes for it. */
+    /** Returns the display width of the text in terminal columns. */
     private static int width(String text) {
         return text.codePoints()
                 .map(c -> c < 0x7f ? 1 : Math.max(0, WCWidth.wcwidth(c)))

@@ -20,24 +20,24 @@ import org.jline.terminal.TerminalBuilder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A person at a terminal, who edits lines, completes words with Tab, finds former statements again with the arrows and Ctrl-R, and ends
- * what takes too long with Ctrl-C.
+ * The interactive prompt, with line editing, Tab completion, history (arrow keys and Ctrl-R), and Ctrl-C to cancel a
+ * statement.
  */
 public final class TerminalPrompt implements Shell.Prompt, AutoCloseable {
     private static final int HISTORY_MAX = 5_000;
 
-    /** What Ctrl-C leaves of what was typed. */
+    /** The input that is returned after Ctrl-C discards the line. */
     private static final String DROPPED = "";
 
     /**
-     * Ctrl-C ends all processes of the terminal that do not mind it, and so the {@code stty} that the line editor may just be asking. That many
-     * times in a row it is something else.
+     * The limit of consecutive terminal failures. Occasional ones are expected, because Ctrl-C also kills any
+     * {@code stty} process that the line editor is running.
      */
     private static final int FAILURES_MAX = 20;
 
     private static final Size USUAL = Size.of(80, 24);
 
-    /** The line editor's own warnings are none of the user's. */
+    /** The line editor's logger, which is silenced because its warnings are useless to users. */
     private static final Logger EDITOR = Logger.getLogger("org.jline");
 
     private final Terminal terminal;
@@ -54,7 +54,11 @@ public final class TerminalPrompt implements Shell.Prompt, AutoCloseable {
         this.found = terminal.getAttributes();
     }
 
-    /** @param history where statements are kept for the next time; only its owner can read it */
+    /**
+     * Opens the prompt on the system terminal.
+     *
+     * @param history the history file, which is created readable only by its owner
+     */
     public static TerminalPrompt open(Shell shell, String prompt, Path history) throws IOException {
         try {
             return ready(shell, prompt, history);
@@ -65,14 +69,14 @@ public final class TerminalPrompt implements Shell.Prompt, AutoCloseable {
 
     private static TerminalPrompt ready(Shell shell, String prompt, Path history) throws IOException {
         EDITOR.setLevel(Level.OFF);
-        // The line editor puts this back between two handlers of its own, where otherwise Ctrl-C would end the JVM.
+        // JLine restores this handler between its own. With the default handler, Ctrl-C would exit the JVM then.
         var unused = sun.misc.Signal.handle(new sun.misc.Signal("INT"), signal -> cancel(shell));
         Terminal terminal = TerminalBuilder.builder()
                 .system(true)
                 .provider(TerminalBuilder.PROP_PROVIDER_EXEC)
-                .graphemeCluster(false) // it would ask the terminal, which over a slow line answers into what is typed
+                .graphemeCluster(false) // its terminal query could mix into the input on a slow line
                 .build();
-        if (terminal.getColumns() == 0) { // a serial line does not know
+        if (terminal.getColumns() == 0) { // serial consoles report no size
             terminal.setSize(USUAL);
         }
         terminal.handle(Terminal.Signal.INT, signal -> cancel(shell));
@@ -99,11 +103,14 @@ public final class TerminalPrompt implements Shell.Prompt, AutoCloseable {
         try {
             shell.cancel();
         } catch (SQLException e) {
-            // it has just ended
+            // The statement has just finished.
         }
     }
 
-    /** False where no file can be kept there: the shell works without. */
+    /**
+     * Creates the history file if necessary. Returns false if it is not writable, and the shell then keeps no history
+     * file.
+     */
     private static boolean prepared(Path history) {
         try {
             Path directory = history.toAbsolutePath().getParent();
@@ -141,12 +148,12 @@ public final class TerminalPrompt implements Shell.Prompt, AutoCloseable {
         }
     }
 
-    /** As it was found. The line editor may have been interrupted while it set it up, or took that back. */
+    /** Restores the terminal's original attributes. The line editor may have been interrupted while changing them. */
     private void settle() {
         try {
             terminal.setAttributes(found);
         } catch (IOError e) {
-            // the next time
+            // Retried after the next failure.
         }
     }
 
@@ -155,7 +162,7 @@ public final class TerminalPrompt implements Shell.Prompt, AutoCloseable {
         try {
             width = terminal.getColumns();
         } catch (IOError e) {
-            // as it was
+            // Keep the previous width.
         }
         return width;
     }

@@ -1,4 +1,4 @@
-/** A shell for SQL: statements and dot commands in, results out, over any JDBC connection to SQLite. Knows no node. */
+/** An SQL shell with dot commands, for any JDBC connection to SQLite. It does not depend on the node. */
 @NullMarked
 package io.quorlite.agent.sql;
 

@@ -1,6 +1,6 @@
 package io.quorlite.agent.tables;
 
-/** What was asked for has been compacted away. */
+/** Signals that the requested revision has been compacted. */
 public final class CompactedException extends Exception {
     private static final long serialVersionUID = 1;
 

@@ -10,7 +10,7 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 
-/** Writes versions of keys to a table. For one thread. */
+/** Writes key versions to an SQL table. Not thread-safe. */
 final class CopiedRows implements KeySource.Visitor, AutoCloseable {
     private final PreparedStatement insert;
     private final PreparedStatement delete;
@@ -24,7 +24,7 @@ final class CopiedRows implements KeySource.Visitor, AutoCloseable {
         this.copying = copying;
     }
 
-    /** For a table whose keys are unique: a version takes the place of the one before. */
+    /** Creates a writer for a table with unique keys, in which each version replaces the previous one. */
     static CopiedRows newestOf(Connection connection, String table, Copying copying) throws SQLException {
         return new CopiedRows(connection, table, true, copying);
     }
@@ -63,7 +63,10 @@ final class CopiedRows implements KeySource.Visitor, AutoCloseable {
         copying.requireWanted();
     }
 
-    /** Text where it is some, so that it is shown, compared and searched as such. To SQLite a zero would be a text's end. */
+    /**
+     * Binds bytes as TEXT if they are valid UTF-8, so that they can be displayed, compared and searched, and otherwise
+     * as a BLOB. Data with a NUL byte is a BLOB, because SQLite treats NUL as the end of a text.
+     */
     private static void set(PreparedStatement statement, int index, Bytes bytes) throws SQLException {
         byte[] array = bytes.unsafeArray();
         for (byte one : array) {

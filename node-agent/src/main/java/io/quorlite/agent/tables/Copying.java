@@ -6,9 +6,12 @@ import io.quorlite.agent.tables.KeyTables.Progress;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** A copy that is under way: told to whoever waits for it, ended where there is no more room or no more interest. Thread-safe. */
+/**
+ * Tracks a running copy of keys: reports progress, and aborts the copy if disk space runs low or it is cancelled. Only
+ * {@code cancel} may be called from another thread.
+ */
 final class Copying {
-    /** From one look at the disk to the next. */
+    /** The number of copied bytes between disk space checks. */
     private static final long LOOK_BYTES = 8 << 20;
 
     private final ScratchRoom room;
@@ -44,7 +47,7 @@ final class Copying {
         keys = 0;
         bytes = 0;
         looked = 0;
-        cancelled.set(false); // that was for the statement before
+        cancelled.set(false); // an earlier cancel does not apply
     }
 
     void end() {

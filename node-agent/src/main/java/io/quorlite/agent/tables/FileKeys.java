@@ -6,7 +6,7 @@ import io.quorlite.mvcc.Bytes;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** The keys in a store's file that nobody has open: a backup, or a copy of the database of a node that does not run. */
+/** The keys in a database file that is not in use: a backup, or a copy of a stopped node's database. */
 public final class FileKeys implements KeySource {
     private final StoreFileReader file;
     private final Bytes prefix;
@@ -16,7 +16,11 @@ public final class FileKeys implements KeySource {
         this.prefix = prefix;
     }
 
-    /** @param prefix of the keys that are wanted */
+    /**
+     * Opens a file.
+     *
+     * @param prefix the prefix of the keys to read
+     */
     public static FileKeys open(Path file, Bytes prefix) {
         return new FileKeys(StoreFileReader.open(file), prefix);
     }
@@ -44,7 +48,7 @@ public final class FileKeys implements KeySource {
 
     private void visit(long after, long upTo, Visitor visitor) throws IOException {
         file.history((revision, kv) -> {
-            visitor.goOn(); // it may be that none has the prefix
+            visitor.goOn(); // check for cancellation even if no key matches
             if (kv.modRevision() > after && kv.modRevision() <= upTo && kv.key().startsWith(prefix)) {
                 visitor.version(kv);
             }

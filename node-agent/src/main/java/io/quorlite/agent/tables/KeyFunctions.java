@@ -6,7 +6,7 @@ import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.Function;
 
-/** SQL functions that make Kubernetes' keys and values readable; null of what is none of its. */
+/** SQL functions that decode Kubernetes keys and values. They return NULL for other data. */
 final class KeyFunctions {
     private KeyFunctions() {}
 
@@ -37,7 +37,7 @@ final class KeyFunctions {
                 new Function() {
                     @Override
                     protected void xFunc() throws SQLException {
-                        byte[] argument = value_blob(0); // a text's are its UTF-8
+                        byte[] argument = value_blob(0); // TEXT arrives as its UTF-8 bytes
                         String value = argument == null ? null : function.apply(argument);
                         if (value == null) {
                             result();

@@ -3,38 +3,42 @@ package io.quorlite.agent.tables;
 import io.quorlite.mvcc.KeyValue;
 import java.io.IOException;
 
-/** Where keys and their history are read from. Nothing there is ever changed. For one thread. */
+/** A read-only source of keys and their history. Not thread-safe. */
 public interface KeySource extends AutoCloseable {
     /**
-     * How far the store is.
+     * The revisions that are available.
      *
-     * @param revision the newest
-     * @param compacted the revision up to which the history is gone; the keys as they were then are not
+     * @param revision the current revision
+     * @param compacted the compaction revision; earlier changes are gone, but the keys at this revision can still be
+     *     read
      */
     record Extent(long revision, long compacted) {}
 
-    /** Takes versions of keys, in an order in which the last one of each key counts. */
+    /** A consumer of key versions. Later versions of a key supersede earlier ones. */
     @FunctionalInterface
     interface Visitor {
         void version(KeyValue kv) throws IOException;
 
-        /** Called now and then where there may be no versions for long; throws where nobody waits any more. */
+        /**
+         * Checks for cancellation, and throws if the copy was cancelled. Called periodically, even while no versions
+         * are delivered.
+         */
         default void goOn() {}
     }
 
     Extent extent() throws IOException;
 
     /**
-     * Visits the keys as they were at a revision.
+     * Visits the keys as of a revision.
      *
-     * @throws CompactedException if that is not known any more
+     * @throws CompactedException if the revision has been compacted
      */
     void keys(long revision, Visitor visitor) throws IOException, CompactedException;
 
     /**
-     * Visits all changes behind one revision up to another, deletions too.
+     * Visits all changes, including deletions, after revision {@code after} up to and including {@code upTo}.
      *
-     * @throws CompactedException if some of them are not known any more
+     * @throws CompactedException if some of them have been compacted
      */
     void changes(long after, long upTo, Visitor visitor) throws IOException, CompactedException;
 

@@ -20,23 +20,23 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The store's keys as tables of a private database, which is gone with its connection, however that ends.
+ * The key space as tables of a private SQLite database, which disappears with its connection even after a crash.
  *
- * <p>The keys are copied, not read in place. A statement may take minutes, and one that read the node's own file would keep its WAL
- * from being started over for as long; one that ran in the node would take its cores. Copying is work that the node does in small
- * pieces. It is done when a statement first asks for a table; the next one gets what has changed since.
+ * <p>The keys are copied rather than queried in place. A statement may take minutes: on the node's file it would block
+ * WAL resets for that long, and inside the node it would take its CPU. The node serves the copy in small pages. A table
+ * is copied when a statement first uses it, and later statements fetch only the changes.
  */
 public final class KeyTables implements Database {
     /**
-     * A database without a name: SQLite keeps it in memory while it is small, and else in a file that has no name any more. That is in
-     * {@link ScratchRoom}.
+     * The URL of a temporary database. SQLite keeps it in memory while it is small, and then in an unlinked file in the
+     * directory of {@link ScratchRoom}.
      */
     private static final String PRIVATE = "jdbc:sqlite:file:?mode=rwc";
 
     private static final String KV = "kv";
     private static final String HISTORY = "history";
 
-    /** How often a copy is begun again that a compaction has overtaken. */
+    /** The number of attempts at a copy that is interrupted by a compaction. */
     private static final int ATTEMPTS = 3;
 
     private static final String COLUMNS = "key, value, create_revision, mod_revision, version, lease";
@@ -49,7 +49,7 @@ public final class KeyTables implements Database {
             "CREATE TABLE store.versions (" + COLUMNS + ")",
             "CREATE INDEX store.versions_key ON versions (key, mod_revision)");
 
-    /** {@code .schema} shows them as they are here. */
+    /** The definition of the {@code kv} view, which {@code .schema} shows verbatim. */
     private static final String KV_VIEW = """
         CREATE TEMP VIEW kv AS SELECT
           key,
@@ -83,7 +83,9 @@ public final class KeyTables implements Database {
     private final KeySource source;
     private final Copying copying;
     private final RoomGuard guard;
-    /** Tables that views of the user's name: each statement may mean them. */
+    /**
+     * The tables that the user's views and triggers refer to. Any statement may use them, so they are always refreshed.
+     */
     private final Set<String> named = new HashSet<>();
 
     private long pinned;
@@ -97,7 +99,7 @@ public final class KeyTables implements Database {
         this.guard = RoomGuard.on(connection, room::require);
     }
 
-    /** Hears how a copy goes on. */
+    /** A listener for the progress of a copy. */
     public interface Progress {
         void copied(long keys, long bytes);
 
@@ -105,8 +107,10 @@ public final class KeyTables implements Database {
     }
 
     /**
-     * @param source is closed with the tables
-     * @param revision that {@code kv} shows; 0 for the newest, whenever it is asked for
+     * Creates the tables.
+     *
+     * @param source the source of the keys, which is closed with the tables
+     * @param revision the revision that {@code kv} shows, or 0 for the current revision at each statement
      */
     public static KeyTables open(KeySource source, long revision, Progress progress) throws SQLException {
         Connection connection = DriverManager.getConnection(PRIVATE);
@@ -131,7 +135,7 @@ public final class KeyTables implements Database {
 
     @Override
     public void prepare(List<String> names) throws SQLException, IOException {
-        var unused = guard.takeRefusal(); // of what nobody waited for
+        var unused = guard.takeRefusal(); // discard a stale reason
         requireTemporary(names);
         boolean definition = names.contains("view") || names.contains("trigger");
         Set<String> wanted = new HashSet<>(named);
@@ -144,7 +148,10 @@ public final class KeyTables implements Database {
         }
     }
 
-    /** SQLite would take it, and then not find the keys: only what is temporary sees them, as they are. */
+    /**
+     * Rejects a non-temporary view or trigger on the keys. SQLite would accept it, but only temporary objects can refer
+     * to the temporary views {@code kv} and {@code history}.
+     */
     private static void requireTemporary(List<String> names) {
         String kind = names.size() > 1 && names.get(0).equals("create") ? names.get(1) : "";
         if ((kind.equals("view") || kind.equals("trigger")) && (names.contains(KV) || names.contains(HISTORY))) {
@@ -230,7 +237,10 @@ public final class KeyTables implements Database {
         }
     }
 
-    /** Begins with the keys as they were at the last compaction: what was there before is in no history. */
+    /**
+     * Copies the history. A full copy starts with the keys as of the last compaction, because their earlier changes are
+     * gone.
+     */
     private void copyHistory(long loaded, Extent extent, boolean goesOn)
             throws SQLException, IOException, CompactedException {
         if (!goesOn) {
@@ -256,7 +266,10 @@ public final class KeyTables implements Database {
         }
     }
 
-    /** In the database, so that it is true after a rollback, too. */
+    /**
+     * Returns the revision up to which a table is loaded, or 0. It is stored in the database, so that it stays correct
+     * after a rollback.
+     */
     private long loaded(String table) throws SQLException {
         try (PreparedStatement statement =
                 connection.prepareStatement("SELECT revision FROM store.loaded WHERE name = ?")) {

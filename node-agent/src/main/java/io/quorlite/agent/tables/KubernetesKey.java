@@ -5,11 +5,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an API server's key says of the object under it. Pure.
+ * The resource, namespace and name in a Kubernetes storage key. Does no I/O.
  *
- * @param resource as kubectl names it; with its group where the key has one, as custom resources do: {@code
- *     widgets.example.com}
- * @param namespace null where the object is in none
+ * @param resource the resource as kubectl names it, with its group if the key has one, such as
+ *     {@code widgets.example.com}
+ * @param namespace null for a cluster-scoped object
  */
 record KubernetesKey(
         String resource,
@@ -17,7 +17,7 @@ record KubernetesKey(
         @Nullable String name) {
     private static final String PREFIX = "/registry/";
 
-    /** Where the API server's code has other words in the key than in its API. */
+    /** The resources whose name in the storage key differs from their name in the API. */
     private static final Map<String, String> RESOURCES = Map.of(
             "minions", "nodes",
             "controllers", "replicationcontrollers",
@@ -26,7 +26,7 @@ record KubernetesKey(
             "services/endpoints", "endpoints",
             "events.events.k8s.io", "events");
 
-    /** Null for a key that is not an API server's. */
+    /** Parses a key, or returns null if it is not a Kubernetes key. */
     static @Nullable KubernetesKey of(String key) {
         if (!key.startsWith(PREFIX)) {
             return null;

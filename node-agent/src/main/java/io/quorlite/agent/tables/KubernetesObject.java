@@ -13,16 +13,16 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An object of an API server as JSON. Custom resources are stored so. Of the others, which are protobuf, it is what all have in
- * common: type and metadata, by the names that the API gives them. The rest would take the schema of every type in every version.
- * Pure.
+ * Converts a stored Kubernetes object to JSON. Custom resources are already JSON. For protobuf objects only the type
+ * and metadata are decoded, with the API's field names, because the rest would need the schema of every type and
+ * version. Does no I/O.
  */
 final class KubernetesObject {
     private static final byte[] PROTOBUF = {'k', '8', 's', 0};
 
     private KubernetesObject() {}
 
-    /** Null for a value that is neither. */
+    /** Returns the object as JSON, or null if the value is neither JSON nor Kubernetes protobuf. */
     static @Nullable String json(byte[] value) {
         if (value.length > 0 && value[0] == '{') {
             String text = new String(value, StandardCharsets.UTF_8);
@@ -39,7 +39,10 @@ final class KubernetesObject {
         }
     }
 
-    /** To SQLite's functions one text that is none is an error, which ends the statement. */
+    /**
+     * Returns whether the text is valid JSON. One malformed value would make SQLite's JSON functions abort the
+     * statement.
+     */
     private static boolean isJson(String text) {
         try (JsonReader json = new JsonReader(new StringReader(text))) {
             json.setStrictness(Strictness.STRICT);
@@ -69,7 +72,7 @@ final class KubernetesObject {
         }
     }
 
-    /** {@code runtime.Unknown}: the type, and the object's own message. */
+    /** Decodes {@code runtime.Unknown}, which wraps the type and the object's message. */
     private static JsonObject envelope(ProtoFields unknown) throws MalformedException {
         JsonObject object = new JsonObject();
         while (unknown.next()) {
@@ -88,7 +91,7 @@ final class KubernetesObject {
         return object;
     }
 
-    /** {@code meta.v1.ObjectMeta}, the first field of every type that is stored. */
+    /** Decodes {@code meta.v1.ObjectMeta}, the first field of every stored type. */
     private static JsonObject metadata(ProtoFields meta) throws MalformedException {
         JsonObject metadata = new JsonObject();
         while (meta.next()) {
@@ -111,7 +114,7 @@ final class KubernetesObject {
         return metadata;
     }
 
-    /** What is not set is there all the same, and empty. */
+    /** Adds a string unless it is empty. Kubernetes encodes unset fields as empty strings. */
     private static void addText(JsonObject object, String name, String text) {
         if (!text.isEmpty()) {
             object.addProperty(name, text);
@@ -149,7 +152,7 @@ final class KubernetesObject {
         return metadata.getAsJsonArray(name);
     }
 
-    /** Who changed it last in which way, and when; which fields it were is left out. */
+    /** Decodes a {@code managedFields} entry, without its field set. */
     private static JsonObject change(ProtoFields entry) throws MalformedException {
         JsonObject change = new JsonObject();
         while (entry.next()) {

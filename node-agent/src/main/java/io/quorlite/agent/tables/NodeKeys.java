@@ -12,9 +12,9 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 
-/** The keys of a node that runs, here or elsewhere: read page by page through its admin API. */
+/** The keys of a running local or remote node, read page by page through its admin API. */
 public final class NodeKeys implements KeySource {
-    /** Of keys and values a page has one mebibyte, and whatever the last value has. */
+    /** A sanity limit for a page. A page normally has 1 MiB plus the size of its last row. */
     private static final int PAGE_BYTES_MAX = 128 << 20;
 
     private final AdminClient node;
@@ -22,8 +22,10 @@ public final class NodeKeys implements KeySource {
     private final Duration timeout;
 
     /**
-     * @param prefix of the keys that are wanted, as {@link KeyText} has them
-     * @param timeout of each page
+     * Creates the source.
+     *
+     * @param prefix the prefix of the keys to read, encoded with {@link KeyText}
+     * @param timeout the timeout for each page
      */
     public NodeKeys(AdminClient node, String prefix, Duration timeout) {
         this.node = node;
@@ -95,7 +97,7 @@ public final class NodeKeys implements KeySource {
     }
 
     private static void visit(KeyPage page, Visitor visitor) throws IOException {
-        visitor.goOn(); // a page may have no keys
+        visitor.goOn(); // check for cancellation even on an empty page
         for (KeyValue kv : page.rows()) {
             visitor.version(kv);
         }

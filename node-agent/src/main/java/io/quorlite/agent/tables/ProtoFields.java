@@ -4,9 +4,9 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 
-/** The fields of one protobuf message, one after the other. Not thread-safe. */
+/** A cursor over the fields of one protobuf message. Not thread-safe. */
 final class ProtoFields {
-    /** The bytes are no protobuf message. */
+    /** Signals that the bytes are not a valid protobuf message. */
     static final class MalformedException extends Exception {
         private static final long serialVersionUID = 1;
     }
@@ -31,7 +31,7 @@ final class ProtoFields {
         this.end = from + length;
     }
 
-    /** False at the end. */
+    /** Advances to the next field. Returns false at the end of the message. */
     boolean next() throws MalformedException {
         if (at == end) {
             return false;

@@ -10,14 +10,14 @@ import org.jspecify.annotations.Nullable;
 import org.sqlite.ProgressHandler;
 
 /**
- * Ends any statement that would fill the disk, whatever it does: tables of the user's own, imports and sorts take room there, too. For one
- * thread.
+ * Aborts any SQL statement that would fill the disk, for example through user tables, imports or sorting. Not
+ * thread-safe.
  */
 final class RoomGuard extends ProgressHandler {
-    /** Of SQLite's machine, from one call to the next: some tens of rows, which may be long. */
+    /** The number of SQLite VM instructions between callbacks. That is a few dozen rows, which may be large. */
     private static final int STEPS = 1_000;
 
-    /** A look at the disk costs more than those steps. */
+    /** The minimum interval between disk checks, which cost more than {@link #STEPS} instructions. */
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final Room room;
@@ -29,7 +29,11 @@ final class RoomGuard extends ProgressHandler {
     }
 
     interface Room {
-        /** @throws Refusal if there is no more */
+        /**
+         * Checks the free disk space.
+         *
+         * @throws Refusal if too little is left
+         */
         void require() throws IOException;
     }
 
@@ -55,7 +59,7 @@ final class RoomGuard extends ProgressHandler {
         }
     }
 
-    /** Why it has ended a statement since this was last asked; null if it did not. */
+    /** Returns and clears the reason why a statement was aborted, or returns null if none was. */
     @Nullable Refusal takeRefusal() {
         Refusal taken = refusal;
         refusal = null;

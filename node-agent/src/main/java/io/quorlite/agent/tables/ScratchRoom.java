@@ -11,14 +11,17 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** The room for what is copied: the disk may be the one that a node writes to, and so is never filled. */
+/**
+ * The scratch directory for copies, and the free space to leave on its disk. A node may be writing to the same disk, so
+ * it must never be filled.
+ */
 public record ScratchRoom(Path directory, long spareBytes) {
     private static final long SPARE_BYTES = 1L << 30;
 
-    /** Of a small disk, one part in so many. */
+    /** The divisor that caps the spare space at a tenth of a small disk. */
     private static final int SPARE_SHARE = 10;
 
-    /** Where SQLite puts its temporary files. */
+    /** Returns the scratch space in SQLite's directory for temporary files. */
     public static ScratchRoom ofSqlite(Map<String, String> environment) {
         Path directory = Stream.of(
                         environment.get("SQLITE_TMPDIR"), environment.get("TMPDIR"), "/var/tmp", "/usr/tmp", "/tmp")
@@ -30,7 +33,7 @@ public record ScratchRoom(Path directory, long spareBytes) {
         return new ScratchRoom(directory, SPARE_BYTES);
     }
 
-    /** Whether so many more bytes leave enough to others. */
+    /** Returns whether writing {@code bytes} more bytes leaves enough free space. */
     public boolean has(long bytes) {
         try {
             return fits(bytes);
@@ -45,7 +48,11 @@ public record ScratchRoom(Path directory, long spareBytes) {
         return total <= 0 || disk.getUsableSpace() - bytes >= Math.min(spareBytes, total / SPARE_SHARE);
     }
 
-    /** @throws Refusal if the disk is almost full */
+    /**
+     * Checks that the spare space is still free.
+     *
+     * @throws Refusal if the disk is almost full
+     */
     public void require() throws IOException {
         if (!fits(0)) {
             throw new Refusal(

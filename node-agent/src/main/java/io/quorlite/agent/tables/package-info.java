@@ -1,4 +1,7 @@
-/** The store's keys as read-only SQL tables, in a private database of whoever asks. Known to the commands alone. */
+/**
+ * The key space as read-only SQL tables, copied into a private SQLite database of the client process. Only the commands
+ * use this package.
+ */
 @NullMarked
 package io.quorlite.agent.tables;
 

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is said where no answer comes: whether something may have happened. */
+/** Tests the errors for a missing response, in particular whether they report an unknown outcome. */
 @RealTime
 @SafetyVerdict
 final class AdminClientTest {
@@ -36,7 +36,7 @@ final class AdminClientTest {
     private Path directory = Path.of("");
 
     @Test
-    void changeWithoutAnAnswerMayHaveHappened() throws Exception {
+    void writeWithLostResponseReportsUnknownOutcome() throws Exception {
         Refusal refusal = refusalOf("DELETE");
 
         assertThat(refusal.exitCode()).isEqualTo(ExitCode.TIMEOUT);
@@ -45,21 +45,21 @@ final class AdminClientTest {
     }
 
     @Test
-    void questionWithoutAnAnswerHasNone() throws Exception {
+    void readWithLostResponseReportsUnreachable() throws Exception {
         assertThat(refusalOf("GET").exitCode()).isEqualTo(ExitCode.UNREACHABLE);
     }
 
     @Test
-    void whereNobodyListensNothingHappened() {
+    void missingSocketReportsUnreachable() {
         Refusal refusal = refusalFrom(directory.resolve("none"), "DELETE");
 
         assertThat(refusal.exitCode()).isEqualTo(ExitCode.UNREACHABLE);
     }
 
-    /** With TLS 1.3 that comes when the answer is read, and nothing was carried out. */
+    /** With TLS 1.3 the alert arrives when the response is read, but the request was not executed. */
     @ParameterizedTest
     @ValueSource(strings = {"GET", "DELETE"})
-    void refusedCertificateIsNoLostAnswer(String method) {
+    void rejectedCertificateIsNotReportedAsLostResponse(String method) {
         AdminClient client = new AdminClient(Endpoint.parse("https://127.0.0.1:2382"), null);
         IOException alert = new SSLHandshakeException("Received fatal alert: bad_certificate");
 
@@ -69,7 +69,7 @@ final class AdminClientTest {
     }
 
     @Test
-    void saysWhoElseAnswers() throws Exception {
+    void reportsThatPeerIsNotAnAdminApi() throws Exception {
         Path socket = directory.resolve("other.sock");
         try (ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
             server.bind(UnixDomainSocketAddress.of(socket));
@@ -81,9 +81,9 @@ final class AdminClientTest {
         }
     }
 
-    /** As release 0.1 answers {@code kv get}. */
+    /** Uses the response of release 0.1 to {@code kv get}. */
     @Test
-    void saysWhatAnOlderNodeMeansByAPathThatItDoesNotKnow() {
+    void reportsUnknownPathAsOlderNodeVersion() {
         Refusal told = new Refusal(ExitCode.USAGE, "NOT_FOUND", "there is no /v1/keys/value", "");
         HttpReply reply = new HttpReply(404, Json.write(ErrorReply.of(told)));
         AdminClient here = new AdminClient(new Endpoint.Local(directory), null);
@@ -106,7 +106,7 @@ final class AdminClientTest {
         }
     }
 
-    /** From a node that reads the request and is gone before it answers. */
+    /** Returns the error from a node that reads the request and disconnects without responding. */
     private Refusal refusalOf(String method) throws Exception {
         Path socket = directory.resolve("admin.sock");
         try (ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Whoever has no certificate keeps nobody waiting who has one, nor this host's operators. */
+/** Tests that unauthenticated clients cannot delay authenticated or local ones. */
 @Timeout(60)
 @RealTime
 final class AdminServerTest {
@@ -46,7 +46,7 @@ final class AdminServerTest {
     private Path directory = Path.of("");
 
     private final TestPki pki = new TestPki();
-    private final CountDownLatch quorum = new CountDownLatch(1); // which never comes back in time
+    private final CountDownLatch quorum = new CountDownLatch(1); // simulates a lost quorum
     private final List<Socket> strangers = new ArrayList<>();
     private final Credentials admin =
             pki.issue(LeafIdentity.admin(TestPki.CLUSTER, "admin"), LeafCertificates.LIFETIME, Instant.now());
@@ -83,7 +83,7 @@ final class AdminServerTest {
     }
 
     @Test
-    void requestsOfStrangersThatTakeLongHoldUpNobodyElse() throws Exception {
+    void slowUnauthenticatedRequestsDoNotBlockOthers() throws Exception {
         start();
         for (int i = 0; i < 12; i++) {
             send(stranger(), "GET /slow HTTP/1.1\r\nHost: x\r\n\r\n");
@@ -98,7 +98,7 @@ final class AdminServerTest {
     }
 
     @Test
-    void silentStrangersMakeRoom() throws Exception {
+    void evictsIdleUnauthenticatedConnections() throws Exception {
         start();
         for (int i = 0; i < 100; i++) {
             strangers.add(new Socket(port.host(), port.port()));
@@ -111,12 +111,12 @@ final class AdminServerTest {
                 .contains("200");
     }
 
-    /** Each byte in time, and the request never. */
+    /** The client keeps sending bytes but never completes its request. */
     @Test
     @Full
-    void strangersMustSendTheirRequestInTime() throws Exception {
+    void closesUnauthenticatedConnectionAfterRequestTimeout() throws Exception {
         start();
-        remote(); // a JVM's first handshakes take long, and below they must be over in time, too
+        remote(); // warm up: a JVM's first handshakes could exceed the timeout below
         server.close();
         server = new AdminServer(routes, new Patience.Limits(Duration.ofSeconds(2), Duration.ofMinutes(10)));
         start();
@@ -134,7 +134,7 @@ final class AdminServerTest {
         assertThat(exchange(known, "Host: x\r\n\r\n")).as("who is known").contains("200");
     }
 
-    /** A browser shows its user's certificate to whatever page asks it to. */
+    /** A browser sends the user's client certificate with requests from any page. */
     @ParameterizedTest
     @CsvSource({
         "Sec-Fetch-Site: cross-site, 403",
@@ -146,7 +146,7 @@ final class AdminServerTest {
         "Accept: */*, 200",
     })
     @Full
-    void onlyTheNodesOwnPageAndProgramsChangeAnything(String header, String status) throws Exception {
+    void rejectsCrossSiteWritesButAllowsReads(String header, String status) throws Exception {
         start();
         SSLContext browser = AdminServer.context(pki.identity(admin).tls());
         String rest = " HTTP/1.1\r\nHost: n1.example:2381\r\nContent-Length: 0\r\n" + header + "\r\n\r\n";
@@ -156,7 +156,7 @@ final class AdminServerTest {
     }
 
     @Test
-    void whoHasNoCertificateIsRefused() throws Exception {
+    void rejectsClientWithoutCertificate() throws Exception {
         start();
 
         assertThat(exchange(stranger(), "GET /v1/node HTTP/1.1\r\nHost: x\r\n\r\n"))
@@ -192,7 +192,7 @@ final class AdminServerTest {
         socket.getOutputStream().write(text.getBytes(StandardCharsets.US_ASCII));
     }
 
-    /** The first line of the answer. */
+    /** Sends a request and returns the start of the response's status line. */
     private static String exchange(Socket socket, String text) throws IOException {
         send(socket, text);
         socket.setSoTimeout(Math.toIntExact(LONG.toMillis()));

@@ -24,9 +24,9 @@ class BackupRouteTest {
     @TempDir
     Path folder;
 
-    /** What is sent has no name, and takes its room on the disk all the same. */
+    /** A backup that is being sent is unlinked but still occupies disk space. */
     @Test
-    void slowReceiversDoNotFillTheDisk() throws Exception {
+    void limitsConcurrentBackupDownloads() throws Exception {
         try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve("data")))) {
             store.checkLinearizable().get(30, TimeUnit.SECONDS);
             BackupRoute route = new BackupRoute(store, () -> {});

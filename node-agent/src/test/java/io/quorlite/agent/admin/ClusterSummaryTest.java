@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is said of a cluster, from what its members answered. */
+/** Tests how the members' responses are aggregated into the cluster's status. */
 class ClusterSummaryTest {
     private static final Instant NOW = Instant.parse("2030-01-01T00:00:00Z");
     private static final String ENDS = NOW.plus(Duration.ofDays(365)).toString();
@@ -30,7 +30,7 @@ class ClusterSummaryTest {
     private final Map<Long, Answer> answers = new HashMap<>();
     private final List<NodeStatus.Progress> progress = new ArrayList<>();
 
-    private NodeStatus.@Nullable Disk disk; // of those that answer from now on, as the next
+    private NodeStatus.@Nullable Disk disk; // this and the next fields apply to statuses created afterwards
     private @Nullable SqlRoom sqlRoom;
     private List<String> alarms = List.of();
     private long damaged;
@@ -92,7 +92,7 @@ class ClusterSummaryTest {
     }
 
     @Test
-    void aFullDiskIsToldWithWhatToDoAndOneWithLittleRoomIsAWarning() {
+    void reportsFullDiskAsDegradedAndLowSpaceAsWarning() {
         voters(3);
         heard(2, 10L);
         heard(3, 10L);
@@ -114,7 +114,7 @@ class ClusterSummaryTest {
     }
 
     @Test
-    void littleRoomForSqlDatabasesIsAWarningAndSoAreQuotasThatDiffer() {
+    void warnsOfNearlyUsedOrInconsistentSqlQuota() {
         voters(3);
         sqlRoom = new SqlRoom(950_000_000, 1_000_000_000);
         answers.put(1L, Answer.of(status(1, 1, 1_000, ENDS)));
@@ -136,7 +136,7 @@ class ClusterSummaryTest {
     }
 
     @Test
-    void damagedDataIsToldWithWhatBecomesOfIt() {
+    void reportsCorruptionWithItsRemedy() {
         voters(3);
         answers.put(1L, Answer.of(status(1, 1, 1_000, ENDS)));
         answers.put(2L, Answer.of(status(2, 1, 1_000, ENDS)));
@@ -159,7 +159,7 @@ class ClusterSummaryTest {
     }
 
     @Test
-    void aMemberThatGetsNewDataBeforeItAnswersIsNotTakenForHealthy() {
+    void corruptMemberWithoutAdminApiIsReportedAsRebuilding() {
         damaged = 3;
         voters(3);
         heard(3, 10L);
@@ -189,7 +189,7 @@ class ClusterSummaryTest {
     }
 
     @Test
-    void aVoterThatIsDownMakesTheClusterDegradedAndSaysWhatToDo() {
+    void downVoterDegradesClusterAndSuggestsRemedy() {
         voters(3);
         heard(3, 4_000L);
         answers.put(1L, Answer.of(status(1, 1, 1_000, ENDS)));
@@ -210,7 +210,7 @@ class ClusterSummaryTest {
     }
 
     @Test
-    void withoutAMajorityItNamesWhoIsMissing() {
+    void listsUnreachableVotersWithoutQuorum() {
         voters(3);
         answers.put(1L, Answer.of(status(1, 0, 1_000, ENDS)));
         answers.put(2L, Answer.failed("timeout"));
@@ -224,7 +224,7 @@ class ClusterSummaryTest {
     }
 
     @Test
-    void whatIsToleratedFollowsFromWhoAnswers() {
+    void faultToleranceDependsOnReachableVoters() {
         voters(5);
         for (long id = 1; id <= 5; id++) {
             answers.put(id, Answer.of(status(id, 1, 1_000, ENDS)));
@@ -241,7 +241,7 @@ class ClusterSummaryTest {
     }
 
     @Test
-    void withoutALeaderNothingIsTolerated() {
+    void faultToleranceIsZeroWithoutLeader() {
         voters(3);
         for (long id = 1; id <= 3; id++) {
             answers.put(id, Answer.of(status(id, 0, 1_000, ENDS)));
@@ -252,7 +252,7 @@ class ClusterSummaryTest {
     }
 
     @Test
-    void aVoterThatIsStillSentTheDatabaseMakesUpForNobody() {
+    void voterReceivingSnapshotAddsNoFaultTolerance() {
         voters(3);
         progress.add(new NodeStatus.Progress(hex(3), 0, 10L, true));
         for (long id = 1; id <= 3; id++) {
@@ -263,7 +263,7 @@ class ClusterSummaryTest {
     }
 
     @Test
-    void aVoterThatAnswersAndFollowsNobodyMakesUpForNobody() {
+    void voterWithoutLeaderAddsNoFaultTolerance() {
         voters(3);
         answers.put(1L, Answer.of(status(1, 1, 1_000, ENDS)));
         answers.put(2L, Answer.of(status(2, 1, 1_000, ENDS)));
@@ -273,7 +273,7 @@ class ClusterSummaryTest {
     }
 
     @Test
-    void twoVotersAreToldThatTheyTolerateNothing() {
+    void warnsThatTwoVotersTolerateNoFailure() {
         voters(2);
         answers.put(1L, Answer.of(status(1, 1, 1_000, ENDS)));
         answers.put(2L, Answer.of(status(2, 1, 1_000, ENDS)));
@@ -286,7 +286,7 @@ class ClusterSummaryTest {
     }
 
     @Test
-    void aMemberThatReplicatesButDoesNotAnswerIsNotDown() {
+    void replicatingMemberWithUnreachableAdminApiIsDegradedNotDown() {
         voters(3);
         heard(3, 40L);
         answers.put(1L, Answer.of(status(1, 1, 1_000, ENDS)));
@@ -301,7 +301,7 @@ class ClusterSummaryTest {
     }
 
     @Test
-    void learnersHaveTheirLabelsAndDoNotCount() {
+    void learnersShowTheirRoleAndDoNotCountForQuorum() {
         voters(3);
         member(4, true, new MemberAttributes("", 0, Role.STANDBY, null, false, false, false));
         member(5, true, new MemberAttributes("", 0, Role.SPARE, null, true, false, false));
@@ -332,7 +332,7 @@ class ClusterSummaryTest {
     }
 
     @Test
-    void saysThatACertificateHasExpiredAndWhatBecomesOfIt() {
+    void warnsOfExpiredCertificateAndExplainsRenewal() {
         voters(3);
         answers.put(1L, Answer.of(status(1, 0, 1_000, NOW.minusSeconds(60).toString())));
 
@@ -350,7 +350,7 @@ class ClusterSummaryTest {
     }
 
     @Test
-    void isNotHealthyWhileClientsAreRefusedAsTheClockWasAhead() {
+    void isDegradedWhileCaIsNotYetValid() {
         voters(1);
         NodeStatus local = status(1, 1, 1_000, ENDS);
         answers.put(1L, Answer.of(local));
@@ -369,7 +369,7 @@ class ClusterSummaryTest {
     }
 
     @Test
-    void warnsOfAnAuthorityThatEndsSoon() {
+    void warnsOfCaThatExpiresSoon() {
         voters(1);
         NodeStatus local = status(1, 1, 1_000, ENDS);
         answers.put(1L, Answer.of(local));
@@ -383,9 +383,12 @@ class ClusterSummaryTest {
                 .isEmpty();
     }
 
-    /** A failure says what it is; silence is told by the age alone, and only after a second time was missed. */
+    /**
+     * A failure is reported with its cause. Without a failure, the warning appears only after two backups have been
+     * missed.
+     */
     @Test
-    void warnsWhereBackupsFailOrAreMissing() {
+    void warnsOfFailedOrOverdueBackups() {
         voters(1);
         answers.put(1L, Answer.of(status(1, 1, 1_000, ENDS)));
 
@@ -420,7 +423,7 @@ class ClusterSummaryTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"CORRUPT rebuilding", "CORRUPT", "CORRUPT until disarmed"})
-    void aCorruptVoterDoesNotCountForHighAvailability(String alarm) {
+    void corruptVoterDoesNotCountForHighAvailability(String alarm) {
         voters(3);
         answers.put(1L, Answer.of(status(1, 1, 1_000, ENDS)));
         answers.put(2L, Answer.of(status(2, 1, 1_000, ENDS)));
@@ -432,7 +435,7 @@ class ClusterSummaryTest {
     }
 
     @Test
-    void aVoterThatIsCorruptAtItsStartDoesNotCountEither() {
+    void voterCorruptAtStartupDoesNotCountForHighAvailability() {
         damaged = 3;
         voters(3);
         answers.put(1L, Answer.of(status(1, 1, 1_000, ENDS)));
@@ -444,7 +447,7 @@ class ClusterSummaryTest {
     }
 
     @Test
-    void warnsOfAKeyIndexNearItsLimitAndNamesAHeap() {
+    void warnsOfKeyIndexNearLimitAndSuggestsHeapSize() {
         voters(1);
         index = new IndexMemory(15 << 20, 64 << 20);
         answers.put(1L, Answer.of(status(1, 1, 1_000, ENDS)));

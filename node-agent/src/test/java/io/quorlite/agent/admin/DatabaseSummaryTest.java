@@ -14,7 +14,7 @@ class DatabaseSummaryTest {
     private static final DatabaseStatus ROOMLESS = new DatabaseStatus("app", 8_192, 7, false, true);
 
     @Test
-    void aCopyIsPromisedOnlyWhereSomebodyElseMayHaveOne() {
+    void announcesSnapshotOnlyIfAnotherMemberMayHaveTheDatabase() {
         assertThat(message(2, LOST, WHOLE)).isEqualTo("n1 takes another node's copy");
         assertThat(message(3, LOST, LOST)).isEqualTo("n1, n2 take another node's copy");
         assertThat(message(1, LOST))
@@ -22,7 +22,7 @@ class DatabaseSummaryTest {
     }
 
     @Test
-    void aDiskWithoutRoomIsTold() {
+    void reportsMemberWaitingForDiskSpace() {
         assertThat(message(3, WHOLE, ROOMLESS, WHOLE)).isEqualTo("n2 waits for room on its disk");
         assertThat(message(3, WHOLE, WHOLE, WHOLE)).isEmpty();
     }

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** On a store, step by step, as the command does it. */
+/** Runs the cleanup on a real store, step by step as the command does. */
 @Timeout(120)
 class EventsCleanupTest {
     private static final EventsWish ALL = new EventsWish(false, null, null, null, null, null);
@@ -67,7 +67,7 @@ class EventsCleanupTest {
     }
 
     @Test
-    void aDryRunListsWhatIsDeletedAndChangesNothing() throws Exception {
+    void dryRunListsEventsWithoutDeletingThem() throws Exception {
         for (int i = 0; i < 15; i++) {
             put("/registry/events/ns" + i % 3 + "/e" + i, 0);
             put("/registry/events.events.k8s.io/ns0/e" + i, 0);
@@ -87,7 +87,7 @@ class EventsCleanupTest {
     }
 
     @Test
-    void whatEndsSoonGoesAndWhatHasLongerStays() throws Exception {
+    void deletesOnlyEventsBelowMinimumTtl() throws Exception {
         long soon = store.grantLease(0, 60).join().id();
         long later = store.grantLease(0, 3_600).join().id();
         put("/registry/events/default/soon", soon);
@@ -100,7 +100,7 @@ class EventsCleanupTest {
     }
 
     @Test
-    void anEventThatChangedSinceItWasListedStays() throws Exception {
+    void keepsEventThatChangedAfterListing() throws Exception {
         long listed = put("/registry/events/default/changed", 0);
         long same = put("/registry/events/default/same", 0);
         put("/registry/events/default/changed", 0);
@@ -111,9 +111,11 @@ class EventsCleanupTest {
         assertThat(count("/registry/events/default/changed")).isEqualTo(1);
     }
 
-    /** etcd's order for a full store: clean up, compact; then writes are taken again, and the alarm is off. */
+    /**
+     * Follows etcd's procedure for a full store: delete, then compact. Writes then succeed again, and the alarm clears.
+     */
     @Test
-    void worksWhereTheQuotaIsUsedUp() throws Exception {
+    void deletesEventsWhileQuotaIsExhausted() throws Exception {
         store.quotaBytes(1 << 20);
         assertThatThrownBy(() -> {
                     for (int i = 0; i < 2_000; i++) {
@@ -134,7 +136,7 @@ class EventsCleanupTest {
 
     /** {@code "dryrun": true} must not delete. */
     @Test
-    void aMisspeltFieldDeletesNothing() {
+    void rejectsMisspelledFieldWithoutDeleting() {
         put("/registry/events/default/e", 0);
         AdminRequest request =
                 new AdminRequest("POST", EventsCleanup.PATH, Map.of(), Map.of(), "{\"dryrun\":true}", Caller.LOCAL, "");

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An answer that is larger than what either side keeps in memory. */
+/** Tests responses that are larger than either side's buffers. */
 @Timeout(60)
 @RealTime
 final class FileReplyTest {
@@ -88,7 +88,7 @@ final class FileReplyTest {
 
     @Test
     @Full
-    void comesWholeAndIsClosedThen() throws Exception {
+    void sendsCompleteFileAndClosesIt() throws Exception {
         for (AdminClient client : clients) {
             byte[][] received = new byte[1][];
 
@@ -100,7 +100,7 @@ final class FileReplyTest {
     }
 
     @Test
-    void isClosedWhenItsReceiverIsGone() throws Exception {
+    void closesFileIfClientAbortsDownload() throws Exception {
         for (AdminClient client : clients) {
             assertThatThrownBy(() -> client.download(
                             "POST",
@@ -117,10 +117,10 @@ final class FileReplyTest {
     }
 
     @Test
-    void isClosedWhenItsReceiverWasGoneBefore() throws Exception {
+    void closesFileIfClientDisconnectedBeforeResponse() throws Exception {
         for (AdminClient client : clients) {
             Duration patience = Duration.ofMillis(250);
-            do { // a busy machine may need longer to come to the server at all
+            do { // on a busy machine, the request may time out before it reaches the server
                 Duration given = patience = patience.multipliedBy(2);
                 assertThatThrownBy(() -> client.download("POST", "/late", (body, length) -> {}, given))
                         .isInstanceOf(Refusal.class);
@@ -132,7 +132,7 @@ final class FileReplyTest {
     }
 
     @Test
-    void aRefusalIsToldAsOne() {
+    void downloadReportsServerError() {
         for (AdminClient client : clients) {
             assertThatThrownBy(() -> client.download("POST", "/none", (body, length) -> {}, LONG))
                     .isInstanceOf(Refusal.class)

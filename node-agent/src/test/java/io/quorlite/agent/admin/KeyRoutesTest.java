@@ -66,7 +66,7 @@ class KeyRoutesTest {
     }
 
     @Test
-    void pagesHaveEveryKeyOnceWhateverItsBytes() throws Exception {
+    void pagesListEveryKeyOnceIncludingBinaryKeys() throws Exception {
         Bytes odd = Bytes.wrap(new byte[] {'/', 'a', '\\', 0, (byte) 0xff, '\n'});
         List<CompletableFuture<?>> puts = new ArrayList<>();
         for (int i = 0; i < KEYS; i++) {
@@ -101,7 +101,7 @@ class KeyRoutesTest {
     }
 
     @Test
-    void aKeyCanBeReadAsItWas() throws Exception {
+    void readsKeyAtEarlierRevision() throws Exception {
         put(Bytes.utf8("k"), "old");
         put(Bytes.utf8("k"), "new");
 
@@ -113,7 +113,7 @@ class KeyRoutesTest {
     }
 
     @Test
-    void formsAreCountedOverPages() throws Exception {
+    void countsObjectsByApiVersionAndKind() throws Exception {
         put(Bytes.utf8("/registry/a"), "{\"apiVersion\":\"v1\",\"kind\":\"Pod\"}");
         put(Bytes.utf8("/registry/b"), "{\"apiVersion\":\"v1\",\"kind\":\"Pod\"}");
         put(Bytes.utf8("/registry/c"), "none");
@@ -125,7 +125,7 @@ class KeyRoutesTest {
     }
 
     @Test
-    void eventsGoOnWhereTheLastAnswerEnded() throws Exception {
+    void eventsResumeWherePreviousResponseEnded() throws Exception {
         put(Bytes.utf8("a"), "1");
         put(Bytes.utf8("b"), "2");
         KeyRoutes.EventPage first = events("2");

@@ -85,7 +85,7 @@ class KeyRowsTest {
     }
 
     @Test
-    void eachStatementSeesTheKeysAsTheyAreThen() throws Exception {
+    void eachStatementSeesCurrentKeys() throws Exception {
         String all = "SELECT key || '=' || value || '@' || mod_revision FROM kv ORDER BY key";
         put("a", "1");
         put("b", "2");
@@ -107,7 +107,7 @@ class KeyRowsTest {
     }
 
     @Test
-    void historyBeginsWithTheKeysAsTheyWereAtTheCompaction() throws Exception {
+    void historyStartsWithKeysAtCompactionRevision() throws Exception {
         String all = "SELECT mod_revision || ' ' || change || ' ' || key || coalesce('=' || value, '') FROM history";
         put("a", "1");
         put("a", "2");
@@ -121,7 +121,7 @@ class KeyRowsTest {
     }
 
     @Test
-    void keysCanBeSeenAsTheyWere() throws Exception {
+    void readsKeysAtEarlierRevisionUnlessCompacted() throws Exception {
         put("a", "1");
         put("a", "2");
         store.compact(2, true).join();
@@ -134,9 +134,9 @@ class KeyRowsTest {
         }
     }
 
-    /** Nobody waits for what may come in hours, least of all in the node. */
+    /** Neither the client nor the node may wait for a revision that could be hours away. */
     @Test
-    void aRevisionThatIsYetToComeIsRefused() throws Exception {
+    void rejectsFutureRevision() throws Exception {
         put("a", "1");
 
         try (KeyTables future = tables("", 100)) {
@@ -147,9 +147,9 @@ class KeyRowsTest {
                 .hasMessageContaining("the newest is 2");
     }
 
-    /** A revision that changes more than a page holds, and keys and values that are more than one. */
+    /** Covers both a key set and a single revision that are larger than one page. */
     @Test
-    void pagesHaveAllOfItOnce() throws Exception {
+    void pagingDeliversEveryRowExactlyOnce() throws Exception {
         int keys = 700;
         List<CompletableFuture<?>> puts = new ArrayList<>();
         for (int i = 0; i < keys; i++) {
@@ -168,20 +168,20 @@ class KeyRowsTest {
     }
 
     @Test
-    void viewsOfOnesOwnSeeTheKeysOfNow() throws Exception {
+    void userViewsSeeCurrentKeys() throws Exception {
         String view = "CREATE TEMP VIEW mine AS SELECT key FROM kv";
         tables.prepare(List.of(view.toLowerCase(Locale.ROOT).split("\\W+")));
         try (Statement statement = tables.connection().createStatement()) {
             statement.execute(view);
         }
-        tables.cancel(); // which was meant for a statement that had just ended
+        tables.cancel(); // a late cancel must not affect the next statement
         put("a", "1");
 
         assertThat(ask(tables, "SELECT key FROM mine")).containsExactly("a");
     }
 
     @Test
-    void theStoreIsNotChanged() throws Exception {
+    void rejectsWritesToKeyTables() throws Exception {
         put("a", "1");
 
         assertThatThrownBy(() -> ask(tables, "DELETE FROM kv")).hasMessageContaining("cannot modify kv");

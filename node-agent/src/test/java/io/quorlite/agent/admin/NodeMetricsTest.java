@@ -92,7 +92,7 @@ class NodeMetricsTest {
     }
 
     @Test
-    void nodesOwnMetricsStandBesideEtcds() throws Exception {
+    void servesNodeMetricsWithEtcdMetrics() throws Exception {
         Bytes backups = Bytes.utf8("""
                 {"last": {"member": "1", "node": "n1", "file": "/b.db", "bytes": "66000", "revision": "7",
                           "atMillis": "%d", "everyMillis": "43200000"},
@@ -103,7 +103,7 @@ class NodeMetricsTest {
         try (Socket client = new Socket(InetAddress.getLoopbackAddress(), server.port())) {
             client.getOutputStream()
                     .write("GET /version HTTP/1.1\r\nHost: x\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
-            assertThat(client.getInputStream().read()).isEqualTo('H'); // it is served
+            assertThat(client.getInputStream().read()).isEqualTo('H'); // the connection is now being served
             lines = metrics().lines().toList();
         }
 
@@ -133,16 +133,16 @@ class NodeMetricsTest {
                 .anyMatch(line -> line.matches("quorlite_log_entries [1-9]\\d*"));
     }
 
-    /** They tell how the cluster is built, as the status does. */
+    /** The metrics reveal the cluster's topology, as the status does. */
     @Test
-    void whoMaySeeTheStatusMaySeeThem() {
+    void metricsRequireReadPermission() {
         Routes.Match match = Objects.requireNonNull(routes.find("GET", "/metrics"));
 
         assertThat(match.route().access()).isEqualTo(Access.READ);
     }
 
     @Test
-    void prometheusTakesThem() throws Exception {
+    void metricsPassPromtoolCheck() throws Exception {
         Optional<Path> promtool = Prometheus.program("promtool");
         assumeTrue(promtool.isPresent(), Prometheus.MISSING);
         Path text = Files.writeString(folder.resolve("metrics"), metrics());
@@ -153,7 +153,7 @@ class NodeMetricsTest {
                 .start();
         List<String> complaints = check.inputReader().lines().toList();
 
-        assertThat(check.waitFor()).as(String.join("\n", complaints)).isIn(0, 3); // 1 is for what cannot be read
+        assertThat(check.waitFor()).as(String.join("\n", complaints)).isIn(0, 3); // 1 would be a parse error
         assertThat(complaints)
                 .as("but for what etcd named so")
                 .allMatch(line -> line.startsWith("etcd_") && line.endsWith("should not have \"_total\" suffix"));

@@ -11,7 +11,7 @@ final class RefusalLogTest {
     private final RefusalLog log = new RefusalLog(lines::add);
 
     @Test
-    void theFirstOfEachMinuteAreToldAndTheOthersCounted() {
+    void logsFirstRejectionsPerMinuteAndCountsTheRest() {
         for (int i = 0; i < 200; i++) {
             log.refused("GET /v1/members", "192.0.2.1", "no certificate was shown");
         }
@@ -30,7 +30,7 @@ final class RefusalLogTest {
     }
 
     @Test
-    void whatWasAskedForIsShortened() {
+    void truncatesLongRequests() {
         log.refused("GET /" + "x".repeat(4_000), "192.0.2.1", "no certificate was shown");
 
         assertThat(lines.get(0)).hasSizeLessThan(200).startsWith("GET /xxx").endsWith("no certificate was shown");

@@ -47,7 +47,7 @@ class RunningConfigurationTest {
     }
 
     @Test
-    void appliesWhatItCanAndNamesTheRestEachTime() throws Exception {
+    void reloadAppliesHotSettingsAndKeepsReportingOthers() throws Exception {
         assertThat(running.reload()).isEmpty();
         write("log: {level: debug}\nraft: {electionTimeout: 1s}");
 
@@ -65,7 +65,7 @@ class RunningConfigurationTest {
     }
 
     @Test
-    void keepsWhatItHasWhereTheFilesCannotBeRead() throws Exception {
+    void keepsSettingsIfReloadedFileIsInvalid() throws Exception {
         write("log: {levle: debug}");
 
         assertThatThrownBy(running::reload).isInstanceOf(Refusal.class).hasMessageContaining("did you mean");

@@ -37,9 +37,9 @@ class StatusSourceTest {
     @TempDir
     Path folder;
 
-    /** Each byte comes in time, and the answer never does. */
+    /** The member sends one byte at a time, within the read timeout, but never completes its response. */
     @Test
-    void aMemberThatAnswersWithoutEndKeepsNobodyWaiting() throws Exception {
+    void timesOutMemberThatTricklesItsResponse() throws Exception {
         ScheduledExecutorService drops = Executors.newSingleThreadScheduledExecutor();
         try (ServerSocket slow = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
                 Datastore store = Datastore.open(DatastoreConfig.inDirectory(folder));
@@ -62,7 +62,7 @@ class StatusSourceTest {
         try {
             call.getOutputStream().write(0);
         } catch (IOException e) {
-            throw new UncheckedIOException(e); // ends the drops
+            throw new UncheckedIOException(e); // cancels the scheduled task
         }
     }
 

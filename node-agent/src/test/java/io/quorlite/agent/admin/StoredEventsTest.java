@@ -27,7 +27,7 @@ class StoredEventsTest {
     }
 
     @Test
-    void eventsAreTakenAndNothingElse() {
+    void rangesCoverOnlyEventKeys() {
         EventsWish all = wish(null, null, null);
 
         assertThat(isTaken(all, CORE)).isTrue();
@@ -43,7 +43,7 @@ class StoredEventsTest {
     }
 
     @Test
-    void ofOneNamespaceOrOfAnotherPrefix() {
+    void rangesHonourNamespaceAndPrefix() {
         assertThat(isTaken(wish("default", null, null), CORE)).isTrue();
         assertThat(isTaken(wish("default", null, null), GROUP)).isFalse();
         assertThat(isTaken(wish("def", null, null), CORE)).isFalse();
@@ -52,16 +52,16 @@ class StoredEventsTest {
         assertThat(isTaken(wish(null, "other/", null), CORE)).isFalse();
     }
 
-    /** An empty one comes of a variable that a script has not set. */
+    /** An empty namespace can result from an unset variable in a script. */
     @ParameterizedTest
     @ValueSource(strings = {"", "/", "a/b", "UPPER"})
-    void whatIsNoNamespaceIsRefused(String namespace) {
+    void rejectsInvalidNamespace(String namespace) {
         assertThatThrownBy(() -> StoredEvents.ranges(wish(namespace, null, null)))
                 .isInstanceOf(Refusal.class);
     }
 
     @Test
-    void aStepBeginsBehindTheOneBefore() {
+    void stepStartsAfterCursor() {
         EventsWish behindTheGroups = wish(null, null, StoredEvents.encode(GROUP));
         assertThat(isTaken(behindTheGroups, GROUP)).isFalse();
         assertThat(isTaken(behindTheGroups, Bytes.utf8("/registry/events.events.k8s.io/shop/b.19")))
@@ -74,7 +74,7 @@ class StoredEventsTest {
     }
 
     @Test
-    void eventsThatHaveLongEnoughToLiveStay() {
+    void keepsEventsWithEnoughRemainingTtl() {
         Found soon = new Found(CORE, 5, 1, 100);
         Found justLongEnough = new Found(CORE, 5, 2, 100);
         Found ended = new Found(CORE, 5, 3, 100);
@@ -88,7 +88,7 @@ class StoredEventsTest {
     }
 
     @Test
-    void whatWasWrittenAfterTheListStays() {
+    void keepsEventsWrittenAfterListing() {
         Found old = new Found(CORE, 5, 0, 100);
         Found late = new Found(GROUP, 6, 0, 100);
 

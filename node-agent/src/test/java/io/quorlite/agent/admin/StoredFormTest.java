@@ -8,7 +8,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class StoredFormTest {
-    /** In {@code \}-escapes of one digit for bytes that are no text. */
+    /** In the inputs, a backslash followed by 0 stands for a NUL byte. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             {"apiVersion":"apps/v1","kind":"Deployment","metadata":{}}    | apps/v1 Deployment
@@ -22,15 +22,15 @@ class StoredFormTest {
             k8s\\0                                                         | ""
             hello                                                          | ""
             """)
-    void isWhatTheValueTells(String value, String form) {
+    void detectsApiVersionAndKindFromValue(String value, String form) {
         byte[] bytes = value.replace("\\0", "\0").getBytes(StandardCharsets.UTF_8);
 
         assertThat(StoredForm.of(bytes, bytes.length).text()).isEqualTo(form);
     }
 
-    /** A value of any length, also one that ends in the middle, in a buffer that goes on behind it. */
+    /** Truncates the value at every length, in a buffer that continues after it. */
     @org.junit.jupiter.api.Test
-    void protobufIsReadAsFarAsItGoes() {
+    void handlesTruncatedProtobuf() {
         byte[] whole = "k8s\0\n\r\n\2v1\22\7ServiceHandWhatFollows".getBytes(StandardCharsets.ISO_8859_1);
 
         assertThat(StoredForm.of(whole, whole.length)).isEqualTo(new StoredForm("v1", "Service"));

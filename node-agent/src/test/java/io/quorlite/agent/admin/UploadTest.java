@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Files on their way to a node. */
+/** Tests file uploads to a node. */
 @Timeout(60)
 @RealTime
 final class UploadTest {
@@ -82,7 +82,7 @@ final class UploadTest {
     }
 
     @Test
-    void comeWholeAndGoWithTheirConnection() throws Exception {
+    void uploadArrivesIntactAndIsDeletedWithItsConnection() throws Exception {
         Credentials admin =
                 pki.issue(LeafIdentity.admin(TestPki.CLUSTER, "admin"), LeafCertificates.LIFETIME, Instant.now());
 
@@ -93,7 +93,7 @@ final class UploadTest {
     }
 
     @Test
-    void areRefusedBeforeTheyAreSent() throws Exception {
+    void rejectsUploadBeforeBodyIsSent() throws Exception {
         assertThatThrownBy(() -> remote(pki.node(2)).upload("POST", "/v1/file", neverSent(10), LONG))
                 .isInstanceOf(Refusal.class)
                 .hasMessageContaining("it is no admin's");
@@ -107,7 +107,7 @@ final class UploadTest {
     }
 
     @Test
-    void comeOneAtATimeAndAreGoneWithTheirClient() throws Exception {
+    void allowsOneUploadAtATimeAndDeletesItOnDisconnect() throws Exception {
         SocketChannel client = SocketChannel.open(StandardProtocolFamily.UNIX);
         client.connect(UnixDomainSocketAddress.of(directory.resolve("admin.sock")));
         String request = "POST /v1/file?slow HTTP/1.1\r\nHost: x\r\nContent-Length: 4\r\n\r\nfile";
@@ -120,7 +120,7 @@ final class UploadTest {
                 .hasMessageContaining("Another file is being sent");
 
         client.close();
-        awaitNothingLeft(); // while the request is still being answered
+        awaitNothingLeft(); // while the handler is still running
         assertThat(local().upload("POST", "/v1/file", sent(content), LONG)).isEqualTo("[true]");
     }
 
@@ -162,7 +162,7 @@ final class UploadTest {
     }
 
     private void awaitNothingLeft() throws Exception {
-        while (!files().isEmpty()) { // the timeout of all ends it
+        while (!files().isEmpty()) { // bounded by the test's timeout
             Thread.sleep(10);
         }
     }

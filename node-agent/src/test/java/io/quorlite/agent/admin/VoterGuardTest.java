@@ -19,7 +19,7 @@ class VoterGuardTest {
     private static final Member N1 = new Member(1, "n1", new PeerAddress("127.0.0.1", 1), false);
     private static final Member N2 = new Member(2, "n2", new PeerAddress("127.0.0.1", 2), false);
 
-    /** Stands it only where the other voter was heard. */
+    /** A two-voter cluster whose guard allows an action only if the other voter has responded recently. */
     private static final class Pair implements ClusterMembers {
         private final long answersFromLook;
         private long answeredNanos = System.nanoTime();
@@ -72,7 +72,7 @@ class VoterGuardTest {
     }
 
     @Test
-    void whoAnsweredBeforeTheQuestionAloneMayBeGone() {
+    void ignoresResponsesFromBeforeTheCheck() {
         VoterGuard guard = new VoterGuard(new Pair(Long.MAX_VALUE), Duration.ofMillis(120));
 
         for (QuorumGuard.Action action : QuorumGuard.Action.values()) {
@@ -83,9 +83,9 @@ class VoterGuardTest {
         }
     }
 
-    /** While the guard waits for one voter, another may answer and go. */
+    /** While the guard waits for one voter, another may respond and then fail. */
     @Test
-    void anAnswerDoesNotCountForAsLongAsTheGuardWaits() {
+    void responseCountsForAtMostOneSecond() {
         Pair pair = new Pair(Long.MAX_VALUE);
 
         assertThatThrownBy(() ->
@@ -96,7 +96,7 @@ class VoterGuardTest {
     }
 
     @Test
-    void whoAnswersMeanwhileIsThere() throws Exception {
+    void acceptsVoterThatRespondsDuringTheCheck() throws Exception {
         Pair pair = new Pair(3);
 
         new VoterGuard(pair, Duration.ofMinutes(1)).require(QuorumGuard.Action.REMOVE, N1, false);

@@ -36,8 +36,9 @@ class BackupPruneCommandTest {
     }
 
     @Test
-    void whatWasMadeByHandGoesWhenThatIsAskedForAndTheNewestThatIsWholeStays() throws Exception {
-        Path backups = Files.createDirectory(folder.resolve("backups")); // where the node of this directory puts them
+    void keepsNewestIntactBackupAndPrunesManualOnesOnlyWithAll() throws Exception {
+        // the default backup directory of this data directory
+        Path backups = Files.createDirectory(folder.resolve("backups"));
         String cluster = backups(backups);
         Path damaged = backups.resolve("scheduled-" + cluster + "-20300104-000000.db");
         byte[] content = Files.readAllBytes(damaged);
@@ -61,13 +62,13 @@ class BackupPruneCommandTest {
     }
 
     @Test
-    void thereMayBeNone() {
+    void succeedsWithoutBackups() {
         assertThat(run("backup", "prune", "--keep", "1", "--data-dir", folder.toString()))
                 .isZero();
         assertThat(out.toString()).contains("deleted 0 of 0 backups");
     }
 
-    /** One by hand, then four as the schedule makes them; returns what their names say of the cluster. */
+    /** Creates one manual and four scheduled backups, and returns the cluster ID prefix in their names. */
     private String backups(Path directory) throws Exception {
         try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve("store")))) {
             store.checkLinearizable().get(30, TimeUnit.SECONDS);
@@ -90,7 +91,7 @@ class BackupPruneCommandTest {
     }
 
     @Test
-    void aCorruptEncryptedBackupDoesNotReplaceAnIntactOne() throws Exception {
+    void corruptEncryptedBackupDoesNotReplaceIntactOne() throws Exception {
         Path plain = Files.createDirectory(folder.resolve("plain"));
         Path encrypted = Files.createDirectory(folder.resolve("encrypted"));
         Path passphrase = Files.writeString(folder.resolve("passphrase"), "correct horse battery staple\n");

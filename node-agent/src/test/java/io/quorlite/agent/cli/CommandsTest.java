@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
-/** What commands say and exit with where there is no node to ask. */
+/** Tests the output and exit codes of commands when no node is running. */
 @RealTime
 class CommandsTest {
     private static final String NO_PIN = "0000000000000000000000000000000000000000000000000000000000000000";
@@ -83,7 +83,7 @@ class CommandsTest {
             3 | endpoint status                         | 'endpoint status' is 'node-agent status' here
             2 | etcd leave me                           | 'etcd leave' is 'node-agent leave' here
             """)
-    void refusesWithTheCodeAndTheWords(int exitCode, String line, String words) {
+    void failsWithExitCodeAndMessage(int exitCode, String line, String words) {
         String[] arguments = (line + " --data-dir " + folder.resolve("none")).split("\\s+");
 
         assertThat(run(Map.of(), arguments)).isEqualTo(exitCode);
@@ -92,23 +92,23 @@ class CommandsTest {
         assertThat(Files.exists(folder.resolve("none"))).as("nothing was made").isFalse();
     }
 
-    /** As on a host behind a router, or in a container whose name is known once it runs. */
+    /** Such an address is valid behind NAT, or in a container whose name resolves only once it runs. */
     @ParameterizedTest
     @CsvSource({"192.0.2.7, 192.0.2.7 is no address of this host", "no-such-host.invalid, no address is known for"})
-    void anAddressThatMayBeForwardedIsDoubtedAndTaken(String address, String doubt) throws Exception {
+    void warnsOfNonLocalAdvertiseAddressButAcceptsIt(String address, String doubt) throws Exception {
         Path none = folder.resolve("none");
 
         NodeSetup setup = NodeSetup.of(new DataFolder(none), Map.of(Key.ADVERTISE_HOST, address));
 
         assertThat(setup.node().listenPeer()).isEqualTo(new PeerAddress("0.0.0.0", 2380));
-        // Half an authority: nothing is started whatever the host's ports are like.
+        // --ca-cert without --ca-key fails, so no node starts even if the ports are free.
         run(Map.of(), "init", "--advertise", address, "--ca-cert", "none", "--data-dir", none.toString());
         assertThat(err.toString()).startsWith("WARNING: --advertise: ").contains(doubt);
     }
 
     @ParameterizedTest
     @CsvSource({"127.0.0.1,", "192.0.2.7, 0.0.0.0:2380"})
-    void anAddressOfTheHostOrOneSaidToBeForwardedIsNotDoubted(String address, @Nullable String listenPeer) {
+    void doesNotWarnOfLocalOrExplicitlyForwardedAddress(String address, @Nullable String listenPeer) {
         List<String> line = new ArrayList<>(List.of("init", "--advertise", address, "--ca-cert", "none"));
         line.addAll(listenPeer == null ? List.of() : List.of("--listen-peer", listenPeer));
         line.addAll(List.of("--data-dir", folder.resolve("none").toString()));
@@ -119,7 +119,7 @@ class CommandsTest {
     }
 
     @Test
-    void docsNameEveryCommandOptionAndSetting() {
+    void docsListEveryCommandOptionAndSetting() {
         assertThat(run(Map.of(), "docs")).isZero();
 
         CommandLine all = CommandLines.create(Map.of());
@@ -135,7 +135,7 @@ class CommandsTest {
     }
 
     @Test
-    void writesErrorsAsJsonWhereTheResultWouldBe() {
+    void writesErrorsAsJsonWithJsonOutput() {
         int exitCode = run(Map.of(), "status", "-o", "json", "--data-dir", folder.toString());
 
         assertThat(exitCode).isEqualTo(3);
@@ -148,16 +148,16 @@ class CommandsTest {
     }
 
     @Test
-    void anUnknownCommandIsAnsweredInJsonToo() {
+    void writesUsageErrorsAsJson() {
         assertThat(run(Map.of(), "export", "-o", "json")).isEqualTo(2);
 
         assertThat(err.toString())
                 .startsWith("{\"apiVersion\":\"node-agent/v1\",\"kind\":\"Error\",\"code\":\"USAGE\",\"exitCode\":2,");
     }
 
-    /** A hint that is followed as it stands must not hit another node of this host. */
+    /** A suggested command that is run verbatim must not address another node on this host. */
     @Test
-    void hintsNameTheNodeThatWasMeant() throws Exception {
+    void hintsIncludeDataDirectory() throws Exception {
         Path directory = Files.createDirectory(folder.resolve("second node"));
         Files.writeString(directory.resolve("config.yaml"), "name: n2\n");
 
@@ -169,7 +169,7 @@ class CommandsTest {
     }
 
     @Test
-    void aMemberThatJoinsItsOwnClusterIsToldToStart() throws Exception {
+    void joinOfOwnClusterSuggestsStart() throws Exception {
         JoinToken token = JoinToken.draw(
                 new SecureRandom(),
                 0x9d00112233445566L,
@@ -188,9 +188,9 @@ class CommandsTest {
                 .doesNotContain("--reset");
     }
 
-    /** The cluster of the token is not there: whatever was in the directory is where it was. */
+    /** The token's cluster is unreachable, so the directory must stay untouched. */
     @Test
-    void resetMovesNothingBeforeTheClusterHasSaidYes() throws Exception {
+    void joinResetMovesNothingBeforeAdmission() throws Exception {
         Path directory = Files.createDirectory(folder.resolve("node"));
         Files.writeString(directory.resolve("identity"), "cluster-id 9d00112233445566\nname n1\n");
         String token = "127.0.0.1:1/000000.AAAAAAAAAAAAAAAAAAAAAA/sha256:" + "00".repeat(32);
@@ -204,17 +204,17 @@ class CommandsTest {
         }
     }
 
-    /** The old data was aside already when the host went down. */
+    /** The host crashed after the old data had been moved aside. */
     @ParameterizedTest
     @CsvSource({
         "init, 9, There is a node in",
         "join 127.0.0.1:1/000000.AAAAAAAAAAAAAAAAAAAAAA/sha256:" + NO_PIN + ", 9, Node has data of cluster",
         "run, 2, nmae"
     })
-    void aRestorationThatWasCutShortIsNoEmptyDirectory(String line, int exitCode, String words) throws Exception {
+    void interruptedRestoreIsNotTreatedAsEmptyDirectory(String line, int exitCode, String words) throws Exception {
         Path made = Files.createDirectory(folder.resolve("node.restoring"));
         Files.writeString(made.resolve("identity"), "cluster-id 9d00112233445566\nname n1\n");
-        Files.writeString(made.resolve("config.yaml"), "nmae: n1\n"); // nothing is started with it
+        Files.writeString(made.resolve("config.yaml"), "nmae: n1\n"); // misspelled, so that no node starts
 
         List<String> arguments = new ArrayList<>(List.of(line.split(" ")));
         arguments.addAll(List.of("--data-dir", folder.resolve("node").toString()));
@@ -228,7 +228,7 @@ class CommandsTest {
     }
 
     @Test
-    void aDirectoryThatCannotBeReplacedStays() throws Exception {
+    void failedReplaceRestoresOldDirectory() throws Exception {
         DataFolder node = new DataFolder(Files.createDirectory(folder.resolve("node")));
         Files.writeString(node.config(), "name: n1\n");
 
@@ -240,7 +240,7 @@ class CommandsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"'%s'", "\u201c%s\u201d", "%s\n", "\ufeff%s", " %s\u00a0"})
-    void takesATokenAsItWasCopied(String copied) {
+    void parsesTokenWithPasteArtifacts(String copied) {
         String token = "127.0.0.1:1/k3x9q2.AAAAAAAAAAAAAAAAAAAAAA/sha256:" + "00".repeat(32);
         String broken = token.substring(0, 40) + "\n" + token.substring(40);
 
@@ -248,7 +248,7 @@ class CommandsTest {
     }
 
     @Test
-    void everyOptionHasAVariable() {
+    void readsOptionsFromEnvironment() {
         int exitCode = run(Map.of("NODE_AGENT_OUTPUT", "json", "NODE_AGENT_DATA_DIR", folder.toString()), "status");
 
         assertThat(exitCode).isEqualTo(3);
@@ -258,7 +258,7 @@ class CommandsTest {
     }
 
     @Test
-    void joinRefusesADirectoryWithDataAndLeavesItAlone() throws Exception {
+    void joinRefusesDirectoryWithDataAndLeavesItUntouched() throws Exception {
         Files.writeString(folder.resolve("identity"), "cluster-id 9d00112233445566\nname n1\n");
         String token = "127.0.0.1:1/000000.AAAAAAAAAAAAAAAAAAAAAA/sha256:" + "00".repeat(32);
 
@@ -272,9 +272,9 @@ class CommandsTest {
         assertThat(Files.list(folder)).hasSize(1);
     }
 
-    /** An application may have it open that has no node's process id. */
+    /** An embedding application may have the directory open without a PID file. */
     @Test
-    void resetLeavesADirectoryOnWhichSomebodyWorks() throws Exception {
+    void resetRefusesLockedDirectory() throws Exception {
         Path directory = Files.createDirectory(folder.resolve("node"));
         String[] reset = {"reset", "--yes", "--data-dir", directory.toString()};
         try (DirectoryLock held = DirectoryLock.take(directory)) {
@@ -288,7 +288,7 @@ class CommandsTest {
     }
 
     @Test
-    void initRefusesASecondNodeInADirectory() throws Exception {
+    void initRefusesInitializedDirectory() throws Exception {
         Files.writeString(folder.resolve("config.yaml"), "name: n1\n");
 
         assertThat(run(Map.of(), "init", "--data-dir", folder.toString())).isEqualTo(9);
@@ -297,7 +297,7 @@ class CommandsTest {
     }
 
     @Test
-    void initMakesNothingAmongAnothersData() throws Exception {
+    void initCreatesNothingInAnotherUsersDirectory() throws Exception {
         assumeTrue(System.getProperty("user.name").equals("root"), "only root can give a file away");
         Path identity = Files.writeString(folder.resolve("identity"), "cluster-id 9d00112233445566\nname n1\n");
         Files.setAttribute(identity, "unix:uid", 4711);
@@ -309,9 +309,9 @@ class CommandsTest {
         assertThat(folder.toFile().list()).containsExactly("identity");
     }
 
-    /** Data that is kept may have an authority that nothing else opens. */
+    /** Existing data may contain a CA key that only this key-encryption key can decrypt. */
     @Test
-    void initThatFailsLeavesTheKeyThatWasThereBefore() throws Exception {
+    void failedInitKeepsExistingKeyEncryptionKey() throws Exception {
         Path key = Files.createDirectories(folder.resolve("pki")).resolve("kek");
         Files.writeString(key, "a key");
         Path noAuthority = Files.writeString(folder.resolve("ca"), "no certificate");
@@ -341,7 +341,7 @@ class CommandsTest {
     }
 
     @Test
-    void aCommandIsFoundByTheNameItHasInItsHelp() {
+    void registeredCommandNamesMatchTheirAnnotations() {
         CommandLines.create(Map.of())
                 .getSubcommands()
                 .forEach((name, sub) -> assertThat(sub.getCommandSpec()
@@ -383,7 +383,7 @@ class CommandsTest {
             NodeProcess     | stop
             TokenInspection | token inspect 127.0.0.1:1/k3x9q2.AAAAAAAAAAAAAAAAAAAAAA/sha256:00000000000000000000000000000000000000000000000000000000000000ff
             """)
-    void jsonSaysWhatItIs(String kind, String line) {
+    void jsonOutputHasApiVersionAndKind(String kind, String line) {
         String[] arguments = (line + " -o json --data-dir " + folder).split("\\s+");
 
         run(Map.of(), arguments);
@@ -394,7 +394,7 @@ class CommandsTest {
     }
 
     @Test
-    void setsWhatTheNextStartFindsAndNothingThatCannotBe() throws Exception {
+    void configSetPersistsValidSettingsAndRejectsOthers() throws Exception {
         Files.writeString(folder.resolve("config.yaml"), "log: {level: warn} # by hand\n");
         String directory = folder.toString();
 
@@ -423,7 +423,7 @@ class CommandsTest {
     }
 
     @Test
-    void runNamesWhoHasThePortAndOpensNothing() throws Exception {
+    void runReportsPortOwnerWithoutCreatingData() throws Exception {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
             String address = "127.0.0.1:" + taken.getLocalPort();
             String directory = folder.resolve("data").toString();
@@ -439,21 +439,21 @@ class CommandsTest {
     }
 
     @Test
-    void aGroupOfCommandsSaysWhichItHas() {
+    void commandGroupListsItsSubcommands() {
         assertThat(run(Map.of(), "token")).isEqualTo(2);
 
         assertThat(err.toString()).contains("Missing sub-command: one of list, inspect, revoke");
     }
 
     @Test
-    void printsACompletionScriptWithAllCommands() {
+    void printsBashCompletionScript() {
         assertThat(run(Map.of(), "completion", "bash")).isZero();
 
         assertThat(out.toString()).contains("complete -F _complete_node-agent", "rotate-ca", "add-node");
     }
 
     @Test
-    void unpacksSqliteForTheLauncherSoThatAJvmCanLoadIt() throws Exception {
+    void warmUpExtractsLoadableSqliteLibrary() throws Exception {
         assertThat(run(Map.of(), "warm-up", "--sqlite-library", folder.toString()))
                 .as(err.toString())
                 .isZero();
@@ -472,8 +472,8 @@ class CommandsTest {
     }
 
     /**
-     * Loads a library, which fails where it is not one for this machine. In a JVM of its own: in this one the driver's
-     * methods would be looked for in both copies from then on.
+     * Loads a native library, which fails if it is not built for this machine. Runs in a separate JVM, because the test
+     * JVM would otherwise resolve the driver's native methods in two copies of the library.
      */
     static final class Loading {
         public static void main(String[] library) {
@@ -482,7 +482,7 @@ class CommandsTest {
     }
 
     @Test
-    void completesForFish() {
+    void printsFishCompletionScript() {
         assertThat(run(Map.of(), "completion", "fish")).isZero();
 
         assertThat(out.toString())

@@ -11,7 +11,7 @@ class CopyDirectoryTest {
     @TempDir
     Path parent;
 
-    /** As {@code kill -9} leaves it: all is there, and nobody has the lock. */
+    /** Creates a directory as {@code kill -9} leaves it: complete, but unlocked. */
     private Path killed(Path directory) throws Exception {
         Files.createDirectories(directory.resolve("copy"));
         Files.writeString(directory.resolve("copy/quorlite.db"), "what clients stored");
@@ -20,7 +20,7 @@ class CopyDirectoryTest {
     }
 
     @Test
-    void whatAKilledCommandLeftGoesWithTheNextOne() throws Exception {
+    void deletesLeftoversOfKilledCommand() throws Exception {
         Path left = killed(parent.resolve("node-agent-sql-1"));
         Path begun = Files.createDirectory(parent.resolve("node-agent-sql-2"));
         Path elsewhere = killed(parent.resolve("data"));

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Commands that are given an encrypted backup. */
+/** Tests commands that are given an encrypted backup. */
 @Timeout(180)
 @Full
 class DecryptedFileTest {
@@ -40,7 +40,7 @@ class DecryptedFileTest {
     }
 
     @Test
-    void itTakesItsPassphraseAndLeavesNothingBehind() throws Exception {
+    void verifyRequiresPassphraseAndLeavesNoDecryptedCopy() throws Exception {
         Path right = Files.writeString(folder.resolve("right"), "correct horse battery staple\n");
         Path wrong = Files.writeString(folder.resolve("wrong"), "another horse battery staple\n");
         Path shorter = Files.writeString(folder.resolve("shorter"), "battery\n");

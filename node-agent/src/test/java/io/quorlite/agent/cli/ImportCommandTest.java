@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An import that fails deletes nothing, whoever made the database, and when. */
+/** Tests that a failed import never drops the database, regardless of who created it and when. */
 @Timeout(120)
 @RealTime
 @SafetyVerdict
@@ -47,7 +47,7 @@ class ImportCommandTest {
     private EtcdServer databases;
     private AdminServer admin;
 
-    /** A node that has not heard yet of what others made. */
+    /** Starts a node whose database list is stale: it omits databases that other clients have created. */
     @BeforeEach
     void start() throws Exception {
         store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve("data")));
@@ -90,7 +90,7 @@ class ImportCommandTest {
     private static void run(Connection connection, String sql) throws SQLException {
         try (connection;
                 Statement statement = connection.createStatement()) {
-            for (String each : sql.split(";")) { // SQLite's own driver runs the first alone
+            for (String each : sql.split(";")) { // SQLite's driver runs only the first statement
                 statement.execute(each);
             }
         }
@@ -106,7 +106,7 @@ class ImportCommandTest {
     }
 
     @Test
-    void aDatabaseThatTheNodeHasNotHeardOfStays() throws Exception {
+    void failedImportKeepsDatabaseMissingFromStaleList() throws Exception {
         run(store.databases().dataSource("app").getConnection(), "CREATE TABLE t(a); INSERT INTO t VALUES (1)");
 
         assertThat(load(folder.resolve("typo.db"))).isEqualTo(2);
@@ -116,7 +116,7 @@ class ImportCommandTest {
     }
 
     @Test
-    void whatWasCopiedStaysAndCanBeDropped() throws Exception {
+    void failedImportKeepsCopiedRowsAndSuggestsDrop() throws Exception {
         Path file = folder.resolve("a.db");
         run(
                 DriverManager.getConnection("jdbc:sqlite:" + file),

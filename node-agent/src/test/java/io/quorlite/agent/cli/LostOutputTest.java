@@ -13,9 +13,9 @@ class LostOutputTest {
     @TempDir
     Path folder;
 
-    /** {@code head} has read enough; a file has no reader that could have. */
+    /** A pipe's reader, such as {@code head}, may close it early. A file has no such reader. */
     @Test
-    void onlyAPipesReaderMayGo() throws Exception {
+    void onlyPipeCountsAsClosedByReader() throws Exception {
         Path pipe = folder.resolve("pipe");
         assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor())
                 .isZero();
@@ -26,7 +26,7 @@ class LostOutputTest {
     }
 
     @Test
-    void aFullDiskIsTold() {
+    void reportsFullDiskAsNoSpace() {
         assertThat(LostOutput.refusal("No space left on device").exitCode()).isEqualTo(ExitCode.NO_SPACE);
         assertThat(LostOutput.refusal("Input/output error").exitCode()).isEqualTo(ExitCode.INTERNAL_ERROR);
     }

@@ -17,7 +17,7 @@ class PlainRunTest {
             "NODE_AGENT_NAME", "n9",
             "NODE_AGENT_HEAP", "64m");
 
-    /** Two read the same lines, and must not differ. */
+    /** The two parsers accept the same command lines and must agree. */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -27,7 +27,7 @@ class PlainRunTest {
                 "run --name n1 --data-dir d1 --listen-client 127.0.0.11:2379 --initial-cluster n1=127.0.0.11:2380,n2=127.0.0.12:2380",
                 "run --initial-cluster n1=127.0.0.1:1 --initial-cluster-token other --auth-token jwt,sign-method=RS256,priv-key=k"
             })
-    void readsWhatPicocliReads(String line) {
+    void parsesSameAsPicocli(String line) {
         for (Map<String, String> environment : List.of(Map.<String, String>of(), ENVIRONMENT)) {
             NodeRun plain = Objects.requireNonNull(PlainRun.read(environment, line.split(" ")));
 
@@ -60,7 +60,7 @@ class PlainRunTest {
     }
 
     @Test
-    void leavesItToPicocliWhatTheEnvironmentSaysOfAllCommands() {
+    void defersToPicocliIfEnvironmentSetsGlobalOption() {
         assertThat(PlainRun.read(Map.of("NODE_AGENT_OUTPUT", "json"), "run")).isNull();
     }
 }

@@ -41,9 +41,9 @@ class RestoreCommandTest {
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
 
-    /** One node's data is damaged, and its cluster goes on: that is no case for a backup. */
+    /** One node's data is corrupt while its cluster still runs. Restoring a backup would be wrong in this case. */
     @Test
-    void aClusterThatRunsIsNoticedFromDataThatCannotBeRead() throws Exception {
+    void detectsRunningClusterEvenIfLocalDataIsUnreadable() throws Exception {
         Path backup = backup(folder.resolve("other"));
         Path node = Files.createDirectory(folder.resolve("node"));
         Files.writeString(node.resolve("VERSION"), "quorlite 1\n");
@@ -64,13 +64,13 @@ class RestoreCommandTest {
     }
 
     @Test
-    void theNodeKeepsItsSettingsAndItsOldDataAndRevisionsAreNeverUsedTwice() throws Exception {
+    void keepsSettingsAndOldDataAndNeverReusesRevisions() throws Exception {
         DataFolder node = new DataFolder(folder.resolve("node"));
         Path backup = backup(node.root());
         Files.writeString(node.config(), "name: n1\n");
         Files.createDirectory(node.root().resolve("config.d"));
         Files.writeString(node.root().resolve("config.d/log.yaml"), "log.level: debug\n");
-        Files.createDirectory(folder.resolve("node.restoring")); // an attempt that was cut short
+        Files.createDirectory(folder.resolve("node.restoring")); // left by an interrupted attempt
         String identity = Files.readString(node.root().resolve("identity"));
 
         Path aside =
@@ -93,7 +93,7 @@ class RestoreCommandTest {
 
     @Test
     @Full
-    void whoIsAskedReadsTheNameOfTheBackupThatWasTyped() throws Exception {
+    void confirmationNamesEncryptedFileNotDecryptedCopy() throws Exception {
         Path node = folder.resolve("node");
         Path backup = backup(node);
         Files.writeString(node.resolve("config.yaml"), "name: n1\n");
@@ -106,9 +106,9 @@ class RestoreCommandTest {
         assertThat(err.toString()).contains("aside and restore " + encrypted + "? Nobody is there to ask");
     }
 
-    /** Snapshots that a real etcd saved are in the etcd port's tests. */
+    /** The tests of etcd-grpc-shim cover snapshots that a real etcd saved. */
     @Test
-    void aSnapshotOfEtcdIsVerifiedAndRestored() throws Exception {
+    void verifiesAndRestoresEtcdSnapshot() throws Exception {
         Path snapshot = folder.resolve("renamed");
         try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve("other")))) {
             store.checkLinearizable().get(30, TimeUnit.SECONDS);
@@ -161,9 +161,9 @@ class RestoreCommandTest {
                 Map.of(), parser -> parser.setOut(new PrintWriter(out)).setErr(new PrintWriter(err)), arguments);
     }
 
-    /** A symbolic link stands in for a mount point, which takes privileges to make: neither can be renamed. */
+    /** A symbolic link stands in for a mount point, which needs privileges to create. Neither can be renamed. */
     @Test
-    void restoresAndResetsInsideADirectoryThatCannotBeRenamed() throws Exception {
+    void restoresAndResetsInPlaceIfDirectoryCannotBeRenamed() throws Exception {
         Path disk = folder.resolve("disk");
         Files.createDirectories(disk.resolve("lost+found"));
         DataFolder node = new DataFolder(Files.createSymbolicLink(folder.resolve("node"), disk));
@@ -195,7 +195,7 @@ class RestoreCommandTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"out", "in"})
-    void theNextCommandFinishesAnInterruptedReplacement(String phase) throws Exception {
+    void nextCommandFinishesInterruptedReplacement(String phase) throws Exception {
         Path aside = Files.createDirectory(folder.resolve("old-20300101-000000"));
         Path made = Files.createDirectory(folder.resolve(".restoring"));
         boolean out = phase.equals("out");
@@ -216,7 +216,7 @@ class RestoreCommandTest {
     }
 
     @Test
-    void theDryRunListsDroppedDatabases() throws Exception {
+    void dryRunListsDroppedDatabases() throws Exception {
         Path node = folder.resolve("node");
         Path backup = backup(node);
         try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(node))) {
@@ -250,7 +250,7 @@ class RestoreCommandTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"run", "init"})
-    void refusesToStartEmptyOnADataDirectoryOfEtcd(String command) throws Exception {
+    void refusesToStartOnEtcdDataDirectory(String command) throws Exception {
         Files.createFile(Files.createDirectories(folder.resolve("member/snap")).resolve("db"));
 
         assertThat(run(command, "--data-dir", folder.toString())).isEqualTo(ExitCode.CONFLICT.number());

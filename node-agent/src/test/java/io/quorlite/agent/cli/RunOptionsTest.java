@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What the command line refuses, with which exit code, and in which words. */
+/** Tests the exit codes and messages for invalid {@code run} command lines. */
 class RunOptionsTest {
     @TempDir
     Path folder;
@@ -48,7 +48,7 @@ class RunOptionsTest {
             2 | run --lisen-client 127.0.0.1:1 | Unknown options
             2 | rn | Unmatched argument
             """)
-    void refuses(int exitCode, String line, String words) {
+    void rejectsInvalidCommandLine(int exitCode, String line, String words) {
         StringWriter err = new StringWriter();
         String[] arguments = (line + " --data-dir " + folder.resolve("data")).split(" ");
 
@@ -61,14 +61,14 @@ class RunOptionsTest {
     }
 
     @Test
-    void readsSizesAsPeopleWriteThem() {
+    void parsesSizesWithUnits() {
         assertThat(Sizes.parse("--quota", "8GiB")).isEqualTo(8L << 30);
         assertThat(Sizes.parse("--quota", "512 MiB")).isEqualTo(512L << 20);
         assertThat(Sizes.parse("--quota", "1048576")).isEqualTo(1 << 20);
     }
 
     @Test
-    void showsHelpForEveryCommand() {
+    void showsHelpForRunCommand() {
         StringWriter out = new StringWriter();
 
         int code = CommandLines.execute(Map.of(), parser -> parser.setOut(new PrintWriter(out)), "help", "run");

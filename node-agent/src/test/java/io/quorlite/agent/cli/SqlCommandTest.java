@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Keys are read with SQL where no node runs. */
+/** Tests SQL queries over the keys when no node is running. */
 @Timeout(120)
 class SqlCommandTest {
     private static final String KEYS = "SELECT resource, name, value->>'$.spec.size' AS size FROM kv";
@@ -65,7 +65,7 @@ class SqlCommandTest {
     }
 
     @Test
-    void theDirectoryOfANodeThatDoesNotRunIsRead() throws Exception {
+    void readsDirectoryOfStoppedNode() throws Exception {
         assertThat(sql("--data-dir", folder.resolve("data"), "-c", KEYS))
                 .as("it may be about to start, and could not while its directory is read")
                 .isEqualTo(3);
@@ -87,9 +87,9 @@ class SqlCommandTest {
         }
     }
 
-    /** It writes its keys once a second. */
+    /** A node commits its key database once a second, so after a kill the Raft log can be ahead. */
     @Test
-    void whoReadsWhatAKilledNodeHasIsToldOfWhatIsInItsLogAlone() throws Exception {
+    void reportsEntriesThatAreOnlyInLogOfKilledNode() throws Exception {
         Path database = folder.resolve("data/db/quorlite.db");
         Path before = Files.copy(database, folder.resolve("before.db"));
         try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve("data")))) {
@@ -106,7 +106,7 @@ class SqlCommandTest {
 
     @Test
     @Full
-    void backupsAreRead() throws Exception {
+    void readsBackupsAndEtcdSnapshots() throws Exception {
         Path secret = Files.writeString(folder.resolve("pass"), "only my notebook knows\n");
         Path encrypted = folder.resolve("monday.db.enc");
         TestEncryption.encrypt(backup, encrypted, Passphrase.in(secret));
@@ -127,7 +127,7 @@ class SqlCommandTest {
     }
 
     @Test
-    void theNodeIsTheOneThatWasNamedBeforeTheSubCommand() {
+    void subcommandInheritsDataDirectoryOption() {
         Path named = folder.resolve("another");
         for (List<String> words : List.of(
                 List.of("sql", "--data-dir", named.toString(), "list"),
@@ -161,7 +161,7 @@ class SqlCommandTest {
     }
 
     @Test
-    void aDatabaseMayBeCalledAsACommand() {
+    void opensDatabaseNamedLikeSubcommand() {
         String nowhere = folder.resolve("nowhere").toString();
         for (String name : List.of("list", "import", "export", "drop")) {
             assertThat(typed("sql", "--database", name, "-c", "SELECT 1", "--data-dir", nowhere))
@@ -173,14 +173,14 @@ class SqlCommandTest {
     }
 
     @Test
-    void whatTheEnvironmentNamesGivesWayToWhatIsTyped() {
+    void commandLineOverridesDatabaseFromEnvironment() {
         assertThat(typed("sql", "--kv", "--backup", backup.toString(), "-c", "SELECT 1"))
                 .as(err.toString())
                 .isZero();
     }
 
     @Test
-    void whatIsWrongEndsItWithTheCodeOfACommandLine() {
+    void sqlErrorExitsWithUsageCode() {
         assertThat(sql("--backup", backup, "-c", "SELECT nope FROM kv")).isEqualTo(2);
         assertThat(err).hasToString("no such column: nope\n");
     }

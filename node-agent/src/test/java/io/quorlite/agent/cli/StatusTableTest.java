@@ -14,7 +14,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** The status screen, word for word. */
+/** Tests the exact text of the status screen. */
 class StatusTableTest {
     private static final Instant NOW = Instant.parse("2030-01-01T00:00:00Z");
 
@@ -120,7 +120,7 @@ class StatusTableTest {
     }
 
     @Test
-    void showsAMemberThatIsDownAndWhatToDo() {
+    void showsDownMemberWithRemedy() {
         ClusterStatus cluster = cluster(
                 0,
                 List.of(voter(1, true), voter(2, false), down(3)),
@@ -140,7 +140,7 @@ class StatusTableTest {
     }
 
     @Test
-    void showsSqlDatabasesAndOfManyThoseThatNeedSomething() {
+    void listsOnlyUnhealthyDatabasesIfThereAreMany() {
         List<DatabaseSummary> databases = new ArrayList<>();
         databases.add(new DatabaseSummary("app", 2_000_000, 3, "healthy", ""));
         databases.add(new DatabaseSummary("other", 8_192, 0, "degraded", "n2 takes another node's copy"));
@@ -163,7 +163,7 @@ class StatusTableTest {
     }
 
     @Test
-    void showsWhatSqlDatabasesMayTakeWhereThatHasAnEnd() {
+    void showsSqlQuotaUsage() {
         List<DatabaseSummary> databases = List.of(new DatabaseSummary("app", 2_000_000, 0, "healthy", ""));
         SqlRoom room = new SqlRoom(1_900_000, 5_000_000);
 
@@ -178,7 +178,7 @@ class StatusTableTest {
     }
 
     @Test
-    void isHonestAboutTwoNodes() {
+    void showsThatTwoNodesAreNotHighlyAvailable() {
         ClusterStatus cluster = cluster(
                 0,
                 List.of(voter(1, true), voter(2, false)),
@@ -191,7 +191,7 @@ class StatusTableTest {
     }
 
     @Test
-    void aLongLastColumnGoesOnBelowItself() {
+    void wrapsLongLastColumn() {
         TextTable table = new TextTable("ID", "DESCRIPTION")
                 .row("k3x9q2", "word ".repeat(30).strip());
 
@@ -200,7 +200,7 @@ class StatusTableTest {
     }
 
     @Test
-    void colourNeverCarriesTheMeaningAlone() {
+    void colouredOutputHasSameTextAsPlainOutput() {
         ClusterStatus cluster = cluster(1, List.of(voter(1, true)), List.of(), "words");
 
         String coloured = StatusTable.of(cluster, false, NOW, new Colours(true));

@@ -76,7 +76,7 @@ class ConfigurationTest {
     }
 
     @Test
-    void saysWhichKeyWasMeant() throws IOException {
+    void suggestsClosestKeyForTypo() throws IOException {
         write("config.yaml", "cluster: {failureDomian: rack-a}");
 
         assertThatThrownBy(() -> load(Map.of(), Map.of()))
@@ -86,7 +86,7 @@ class ConfigurationTest {
     }
 
     @Test
-    void refusesSectionsAndFormsThatItDoesNotKnow() throws IOException {
+    void rejectsUnknownSectionsVersionsAndMalformedYaml() throws IOException {
         write("config.yaml", "backups: {keep: 5}");
         assertThatThrownBy(() -> load(Map.of(), Map.of())).hasMessageContaining("unknown key 'backups'");
 
@@ -100,9 +100,9 @@ class ConfigurationTest {
         assertThatThrownBy(() -> load(Map.of(), Map.of())).hasMessageContaining("is not valid YAML");
     }
 
-    /** Files of etcd's have its options for keys. */
+    /** etcd's configuration files use its option names as keys. */
     @Test
-    void saysWhatASettingOfEtcdsIsCalledHere() throws IOException {
+    void suggestsEquivalentOfEtcdSetting() throws IOException {
         write("config.yaml", "quota-backend-bytes: 8589934592");
 
         assertThatThrownBy(() -> load(Map.of(), Map.of()))
@@ -110,7 +110,7 @@ class ConfigurationTest {
     }
 
     @Test
-    void namesWhereABadValueCameFrom() throws IOException {
+    void reportsOriginOfInvalidValue() throws IOException {
         write("config.yaml", "raft: {snapshotEntries: many}");
 
         assertThatThrownBy(() -> load(Map.of(), Map.of()).number(Key.SNAPSHOT_ENTRIES, 10))
@@ -121,7 +121,7 @@ class ConfigurationTest {
     }
 
     @Test
-    void readsWhatItWrites() throws IOException {
+    void writtenConfigurationRoundTrips() throws IOException {
         Map<Key, String> settings = new EnumMap<>(Key.class);
         settings.put(Key.API_VERSION, Configuration.API_VERSION);
         settings.put(Key.NAME, "no"); // YAML 1.1 would make it false
@@ -138,7 +138,7 @@ class ConfigurationTest {
     }
 
     @Test
-    void theTemplateIsAValidFileOfDefaults() throws IOException {
+    void templateIsValidFileOfDefaults() throws IOException {
         Files.writeString(file, ConfigFiles.template());
 
         Configuration configuration = load(Map.of(), Map.of());
@@ -149,7 +149,7 @@ class ConfigurationTest {
     }
 
     @Test
-    void saysDurationsAndSizesAsPeopleDo() {
+    void formatsDurationsAndSizes() {
         assertThat(Durations.words(Duration.ofHours(1))).isEqualTo("1 h");
         assertThat(Durations.words(Duration.ofMinutes(14).plusSeconds(3))).isEqualTo("14 min");
         assertThat(Durations.words(Duration.ofDays(365))).isEqualTo("365 d");
@@ -193,19 +193,19 @@ class ConfigurationTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"5M", "1m5", "5s1m", "30s30s", "-5s", "soon", "", "1,5h", "5 moons"})
-    void refusesDurationsThatMeanNothingOrTwoThings(String text) {
+    void rejectsInvalidOrAmbiguousDurations(String text) {
         assertThatThrownBy(() -> Durations.parse("--timeout", text, "s"))
                 .hasMessageStartingWith("--timeout: '" + text + "' is not a duration");
     }
 
     @Test
-    void asksWhichOneWhereASizeMeansTwoThings() {
+    void rejectsAmbiguousSizeUnit() {
         assertThatThrownBy(() -> Sizes.parse("--quota", "8GB"))
                 .hasMessage(
                         "--quota: '8GB' may count in 1000s or in 1024s; write 8GiB for 1024s, or the number of bytes");
     }
 
-    /** What editors of all hosts make of the same file. */
+    /** Covers the encodings that common editors save files in. */
     @ParameterizedTest
     @CsvSource({
         "UTF-8, ''",
@@ -215,7 +215,7 @@ class ConfigurationTest {
         "UTF-16LE, ''",
         "UTF-16BE, ''"
     })
-    void readsTheEncodingsThatSayWhatTheyAre(String encoding, String mark) throws IOException {
+    void readsUtf8AndUtf16WithOrWithoutByteOrderMark(String encoding, String mark) throws IOException {
         String text = mark + "Name: n1\r\ncluster:\r\n  failure-domain: Köln\r\n";
         Files.write(file, text.getBytes(Charset.forName(encoding)));
 
@@ -226,7 +226,7 @@ class ConfigurationTest {
     }
 
     @Test
-    void namesTheLineThatAnOldCodePageIsIn() throws IOException {
+    void reportsLineOfLegacyCodePageCharacter() throws IOException {
         Files.write(file, "name: n1\ncluster: {failureDomain: Köln}\n".getBytes(StandardCharsets.ISO_8859_1));
 
         assertThatThrownBy(() -> load(Map.of(), Map.of()))
@@ -234,7 +234,7 @@ class ConfigurationTest {
     }
 
     @Test
-    void aSocketsPathAlwaysFits() {
+    void socketPathFitsEvenForLongDataDirectory() {
         DataFolder deep = new DataFolder(folder.resolve("d".repeat(100)));
         DataFolder other = new DataFolder(folder.resolve("e".repeat(100)));
 
@@ -246,7 +246,7 @@ class ConfigurationTest {
     }
 
     @Test
-    void theTlsModeIgnoresLetterCaseAndRejectsUnknownValues(@TempDir Path directory) {
+    void tlsModeIgnoresCaseAndRejectsUnknownValues(@TempDir Path directory) {
         Path none = directory.resolve("config.yaml");
 
         assertThat(Configuration.load(Map.of(Key.TLS_MODE, "Auto"), Map.of(), none)
@@ -258,7 +258,7 @@ class ConfigurationTest {
     }
 
     @Test
-    void commandsFindTheNodeThatRunServesUnlessTheDefaultDirectoryHasOne(@TempDir Path ofRun) throws Exception {
+    void commandsUseRunDirectoryUnlessDefaultDirectoryHasNode(@TempDir Path ofRun) throws Exception {
         DataFolder standard = new DataFolder(ofRun.resolve("standard"));
         DataFolder local = new DataFolder(ofRun);
         assertThat(DataFolder.ofExistingNode(standard, ofRun)).isEqualTo(standard);

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Who is on this host sees the page, and of the cluster only who has its whole address. */
+/** Tests that any local user can load the page, but that cluster data requires the key in its URL. */
 @Timeout(60)
 class PageServerTest {
     private final PageServer page = PageServer.start(0, path -> {
@@ -42,7 +42,7 @@ class PageServerTest {
     }
 
     @Test
-    void theKeyInItsAddressOpensIt() throws Exception {
+    void clusterDataRequiresKeyFromUrl() throws Exception {
         assertThat(ask("GET /v1/status", "Host: 127.0.0.1:8090", key()))
                 .as("also through a tunnel")
                 .startsWith("HTTP/1.1 200")
@@ -52,7 +52,7 @@ class PageServerTest {
     }
 
     @Test
-    void itTellsNothingUnderAnotherNameAndChangesNothing() throws Exception {
+    void rejectsForeignHostsWritesAndOtherPaths() throws Exception {
         for (String host : new String[] {"rebound.example", "127.0.0.1.rebound.example", "localhost@x", ""}) {
             assertThat(ask("GET /v1/status", "Host: " + host, key())).as(host).startsWith("HTTP/1.1 403");
             assertThat(ask("GET /ui", "Host: " + host)).as(host).startsWith("HTTP/1.1 403");
@@ -65,7 +65,7 @@ class PageServerTest {
     }
 
     @Test
-    void whatTheNodeRefusesIsToldInItsWords() throws Exception {
+    void forwardsNodeErrorsAndStillServesPage() throws Exception {
         assertThat(ask("GET /v1/activity?after=12", "Host: localhost", key()))
                 .startsWith("HTTP/1.1 503")
                 .contains("The node does not run.");
@@ -75,7 +75,7 @@ class PageServerTest {
     }
 
     @Test
-    void aPortThatCannotBeHadIsRefusedInWords() {
+    void reportsUnavailablePort() {
         int taken = URI.create(page.address()).getPort();
         for (int port : new int[] {taken, 99_999}) {
             assertThatThrownBy(() -> PageServer.start(port, path -> ""))

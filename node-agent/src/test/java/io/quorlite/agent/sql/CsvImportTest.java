@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.sqlite.Function;
 
 class CsvImportTest {
-    /** With § between cells. */
+    /** Sample CSV in which § stands for the separator. */
     private static final String PEOPLE =
             "name§age§note\nAna§007§\"says \"\"hi\"\", twice\"\nCé§§\"\"\nBo§\"1,5\"§=1+1\n";
 
@@ -70,9 +70,9 @@ class CsvImportTest {
         return rows;
     }
 
-    /** Ctrl-C, in the middle of a file that may have millions of rows. */
+    /** Simulates Ctrl-C in the middle of an import. */
     @Test
-    void anInterruptedImportLeavesNothing() throws Exception {
+    void cancelledImportLeavesNoRows() throws Exception {
         CsvImport csvImport = new CsvImport(connection, transactionBytesMax);
         Function.create(connection, "press", new Function() {
             @Override
@@ -90,9 +90,9 @@ class CsvImportTest {
         assertThat(rows("SELECT a FROM t")).isEmpty();
     }
 
-    /** Where a transaction has only so much room, other rows are not seen before the last is there. */
+    /** A file that exceeds the transaction limit must still be imported completely or not at all. */
     @Test
-    void manyRowsComeAtOnceAllTheSame() throws Exception {
+    void importAboveTransactionLimitIsAtomic() throws Exception {
         transactionBytesMax = 1;
         assertThat(load("a,b\n1,2\n3,4\n")).startsWith("2 rows into t: a, b");
         assertThat(load("b\n5\n")).startsWith("1 row into t: b");
@@ -102,7 +102,7 @@ class CsvImportTest {
         assertThat(assertTables()).containsExactly("t");
     }
 
-    /** As spreadsheets, Windows and older programs save it. */
+    /** Covers the formats that spreadsheets, Windows and older programs write. */
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -115,7 +115,7 @@ class CsvImportTest {
                 "UTF-16BE     | n | ; | \\n",
                 "windows-1252 | n | ; | \\r\\n",
             })
-    void isReadAsItWasMeant(String charset, String marked, String separator, String end) throws Exception {
+    void detectsEncodingSeparatorAndLineEnding(String charset, String marked, String separator, String end) throws Exception {
         String text = PEOPLE.replace("§", separator.replace("T", "\t"))
                 .replace("\n", end.replace("\\r", "\r").replace("\\n", "\n"));
         Path file = file(text, Charset.forName(charset), marked.equals("y") ? "\ufeff" : "");
@@ -128,12 +128,12 @@ class CsvImportTest {
     }
 
     @Test
-    void excelsLineWithTheSeparatorIsNoRow() throws Exception {
+    void honoursExcelSeparatorLine() throws Exception {
         assertThat(load("sep=;\r\na;b,c\r\n1;2\r\n")).isEqualTo("1 row into t: a, b,c (UTF-8, semicolons)");
     }
 
     @Test
-    void emptyRowsAndColumnsThatSpreadsheetsLeaveAreNone() throws Exception {
+    void ignoresEmptyRowsAndTrailingColumns() throws Exception {
         assertThat(load("a,b,,\n,,,\n1,2,,\n\n3\n"))
                 .isEqualTo("2 rows into t, 1 of them with fewer cells than columns: a, b (UTF-8, commas)");
         assertThat(rows("SELECT a || coalesce(b, ' null') FROM t")).containsExactly("12", "3 null");
@@ -150,7 +150,7 @@ class CsvImportTest {
                 "a,b\\n1,~2~3\\n      | line 2 of the file: there is text behind a closing quote",
                 "                     | There are no rows in",
             })
-    void whatCannotBeMeantIsNamedAndLeavesNothing(String text, String problem) {
+    void reportsMalformedCsvAndCreatesNoTable(String text, String problem) {
         String written = text == null ? "" : text.replace("\\n", "\n").replace('~', '"');
 
         assertThatThrownBy(() -> load(written)).hasMessageContaining(problem.replace('~', '"'));
@@ -167,7 +167,7 @@ class CsvImportTest {
     }
 
     @Test
-    void aTableThatIsThereGetsTheRowsByItsColumnsNames() throws Exception {
+    void appendsToExistingTableByColumnName() throws Exception {
         load("a,b\n1,2\n");
         load("B,A\n4,3\n");
         Path file = file("Title\n5,6\n", Charset.forName("UTF-8"), "");

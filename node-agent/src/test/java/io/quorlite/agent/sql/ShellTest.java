@@ -63,7 +63,7 @@ class ShellTest {
     }
 
     @Test
-    void valuesStayWhatTheyAreInEachMode() throws Exception {
+    void preservesValuesInEachMode() throws Exception {
         assertThat(run(Mode.CSV, ROW))
                 .isEqualTo("a,b,c,d,e,f,g,h\n007,9007199254740993,,\"\",0.1,x'6b38',=1+1,\"x\u001b[2J\ny\"\n");
         assertThat(run(Mode.JSON, ROW))
@@ -77,9 +77,9 @@ class ShellTest {
         assertThat(run(Mode.LINE, "SELECT 'a' || char(10) || 'b' text, 2 n")).isEqualTo("text = a\nb\n   n = 2\n");
     }
 
-    /** The tables that were made at the prompt would be lost with it. */
+    /** Ending the session would lose the tables that the user has created in it. */
     @Test
-    void thePromptOutlivesWhatCannotBeRead() throws Exception {
+    void promptSurvivesErrorsWhilePreparingStatement() throws Exception {
         Database database = new Database() {
             @Override
             public Connection connection() {
@@ -110,9 +110,9 @@ class ShellTest {
         assertThat(out.toString()).contains("here");
     }
 
-    /** On a terminal CSV, too, moves no cursor; a cell that is cut off says so. */
+    /** CSV output is escaped on a terminal too, and truncated cells are marked. */
     @Test
-    void aTerminalIsNotDriven() throws Exception {
+    void escapesControlCharactersOnTerminal() throws Exception {
         assertThat(run(Settings.forTerminal(Mode.CSV, true), ROW)).doesNotContain("\u001b");
         assertThat(run(Settings.forTerminal(Mode.TABLE, true), ".width 5\nSELECT 'long text' a, 1 b"))
                 .startsWith("a      b\n-----  -\nlong…  1\n")
@@ -124,7 +124,7 @@ class ShellTest {
     }
 
     @Test
-    void aTableFitsItsTerminal() throws Exception {
+    void fitsTableToTerminalWidth() throws Exception {
         String wide = "SELECT '" + "a".repeat(40) + "' a, 12345678 b, '" + "日".repeat(30) + "' c;";
 
         String[] lines = run(Settings.forTerminal(Mode.TABLE, true).withLineWidth(50), wide)
@@ -138,7 +138,7 @@ class ShellTest {
     }
 
     @Test
-    void helpFitsATerminal() throws Exception {
+    void helpFitsEightyColumns() throws Exception {
         assertThat(run(Mode.TABLE, ".help").lines())
                 .hasSizeGreaterThan(8)
                 .allMatch(line -> line.length() <= 80)
@@ -146,13 +146,13 @@ class ShellTest {
     }
 
     @Test
-    void columnsOfOneNameAreAllThereInJson() throws Exception {
+    void jsonKeepsColumnsWithDuplicateNames() throws Exception {
         assertThat(run(Mode.JSON, "SELECT 1 a, 2 a; SELECT 1 WHERE 0")).isEqualTo("[{\"a\":1,\"a:1\":2}]\n[]\n");
     }
 
-    /** More rows than are measured; wide characters take two places. */
+    /** Uses more rows than are measured, and wide characters that take two columns. */
     @Test
-    void tablesLineUp() throws Exception {
+    void alignsTableColumns() throws Exception {
         String table = run(
                 Mode.TABLE,
                 "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 2000)"
@@ -171,7 +171,7 @@ class ShellTest {
                 "SELECT 1;\\n\\n.tabels | line 3: There is no command .tabels",
                 "SELECT 1;\\n.schema nope | line 2: There is no table nope",
             })
-    void aScriptEndsAtItsFirstFailure(String script, String message) {
+    void scriptStopsAtFirstFailure(String script, String message) {
         StringWriter out = new StringWriter();
 
         assertThatThrownBy(() -> shell(out, Settings.forPipe(Mode.CSV, false))
@@ -182,13 +182,13 @@ class ShellTest {
     }
 
     @Test
-    void anArgumentOfOneLineNeedsNoNumber() {
+    void omitsLineNumberForSingleLineArgument() {
         assertThatThrownBy(() -> shell(new StringWriter(), Settings.forPipe(Mode.CSV, false))
                         .run("SELECT nope;\n"))
                 .hasMessage("no such column: nope");
     }
 
-    /** What a person types, line by line. */
+    /** A prompt that replays the given lines. */
     private static final class Typed implements Shell.Prompt {
         private final Deque<String> lines;
         private final List<String> failures = new ArrayList<>();
@@ -216,7 +216,7 @@ class ShellTest {
     }
 
     @Test
-    void aPersonGoesOnAfterAFailure() throws Exception {
+    void interactiveSessionContinuesAfterFailure() throws Exception {
         Typed typed = new Typed(
                 "CREATE TABLE t(a);",
                 "INSERT INTO t",

@@ -6,11 +6,11 @@ import java.sql.SQLException;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Scripts tell by the exit code whether to run the SQL again, to look first, or to mend it. */
+/** Tests the exit codes by which scripts decide whether to retry the SQL, check its outcome first, or fix it. */
 class SqlRefusalTest {
     @ParameterizedTest
     @CsvSource({"40001, 15", "08007, 8", "08001, 3", "28000, 6", "53100, 14", "XX001, 11", "42000, 2"})
-    void eachKindHasACodeOfItsOwn(String state, int code) {
+    void mapsSqlStatesToDistinctExitCodes(String state, int code) {
         assertThat(SqlRefusal.of(new SQLException("no", state)).exitCode().number())
                 .isEqualTo(code);
     }

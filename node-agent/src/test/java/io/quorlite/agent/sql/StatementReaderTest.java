@@ -27,7 +27,7 @@ class StatementReaderTest {
     }
 
     @Test
-    void semicolonsEndStatementsOnlyWhereTheyAreSql() {
+    void ignoresSemicolonsInQuotesAndComments() {
         assertThat(read("""
             SELECT ';', "a;b", [c;d], `e;f`, 'it''s;' -- not; here
               /* nor; here */ ; SELECT
@@ -42,7 +42,7 @@ class StatementReaderTest {
     }
 
     @Test
-    void aTriggerEndsWithItsBody() {
+    void triggerStatementEndsAfterItsBody() {
         String trigger = """
             CREATE TEMP TRIGGER t AFTER INSERT ON a BEGIN
               SELECT CASE WHEN 1 THEN 2 END;
@@ -55,7 +55,7 @@ class StatementReaderTest {
     }
 
     @Test
-    void knowsLinesAndNames() {
+    void recordsLineNumbersAndIdentifiers() {
         List<SqlStatement> statements = read("-- first\n\nSELECT 'history' FROM \"KV\";\nSELECT 2;");
 
         assertThat(statements).extracting(SqlStatement::line).containsExactly(3, 4);
@@ -63,7 +63,7 @@ class StatementReaderTest {
     }
 
     @Test
-    void nothingIsNoStatement() {
+    void emptyInputAndCommentsYieldNoStatement() {
         assertThat(read("\n ; -- a comment\n/* another */ ;\n")).isEmpty();
     }
 }

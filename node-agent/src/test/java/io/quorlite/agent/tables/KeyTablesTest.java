@@ -21,7 +21,7 @@ class KeyTablesTest {
         public void done() {}
     };
 
-    /** Reads page after page, and none has a key. */
+    /** A source that reads pages without ever finding a key. */
     private static final class Endless implements KeySource {
         private Runnable onPage = () -> {};
 
@@ -47,7 +47,7 @@ class KeyTablesTest {
     }
 
     @Test
-    void aCopyThatFindsNoKeysCanBeInterrupted() throws Exception {
+    void copyThatFindsNoKeysCanBeCancelled() throws Exception {
         Endless source = new Endless();
         try (KeyTables opened = KeyTables.open(source, 0, SILENT)) {
             source.onPage = opened::cancel;
@@ -59,9 +59,9 @@ class KeyTablesTest {
         }
     }
 
-    /** SQLite takes it without TEMP, and finds no keys when it is used. */
+    /** SQLite would accept the view without TEMP, but could not resolve {@code kv} when the view is used. */
     @Test
-    void whoMakesAViewThatCouldNotWorkIsToldHow() throws Exception {
+    void rejectsNonTemporaryViewOnKeysWithHint() throws Exception {
         try (KeyTables opened = KeyTables.open(new Endless(), 0, SILENT)) {
             assertThatThrownBy(() -> opened.prepare(List.of("create", "view", "v", "as", "select", "from", "kv")))
                     .isInstanceOfSatisfying(
@@ -70,9 +70,9 @@ class KeyTablesTest {
         }
     }
 
-    /** Also one that copies no key: it may sort, or fill a table of its own. */
+    /** This applies even to a statement that copies no keys, because it may sort or fill its own table. */
     @Test
-    void aStatementEndsWhereTheDiskIsAlmostFull() throws Exception {
+    void abortsStatementIfDiskIsAlmostFull() throws Exception {
         Refusal full = new Refusal(ExitCode.NO_SPACE, "no room");
         try (Connection connection = DriverManager.getConnection("jdbc:sqlite::memory:");
                 Statement statement = connection.createStatement()) {

@@ -21,7 +21,7 @@ class KubernetesObjectTest {
                             + "3a64617461223a7b222e223a7b7d2c22663a61223a7b7d7d7d420012070a0161120231301a002200");
 
     @Test
-    void protobufHasTypeAndMetadata() {
+    void decodesTypeAndMetadataFromProtobuf() {
         assertThat(KubernetesObject.json(CONFIG_MAP))
                 .isEqualTo(
                         "{\"apiVersion\":\"v1\",\"kind\":\"ConfigMap\",\"metadata\":{\"name\":\"cm10\",\"namespace\":\"demo\","
@@ -30,9 +30,9 @@ class KubernetesObjectTest {
                                 + "\"operation\":\"Update\",\"time\":\"2026-11-21T18:36:42Z\"}]}}");
     }
 
-    /** Wherever it was cut off, or changed: there is an answer, and it is JSON or nothing. */
+    /** Truncates and corrupts the value at every position. The result must be JSON or null. */
     @Test
-    void whatIsDamagedEndsNoStatement() {
+    void corruptProtobufYieldsJsonOrNull() {
         for (int length = 0; length < CONFIG_MAP.length; length++) {
             byte[] changed = CONFIG_MAP.clone();
             changed[length] ^= 0x55;
@@ -46,7 +46,7 @@ class KubernetesObjectTest {
     }
 
     @Test
-    void jsonIsItself() {
+    void returnsJsonUnchangedAndNullForEncryptedValue() {
         String widget = "{\"kind\":\"Widget\",\"spec\":{\"size\":3}}";
 
         assertThat(KubernetesObject.json(widget.getBytes(StandardCharsets.UTF_8)))
@@ -55,7 +55,7 @@ class KubernetesObjectTest {
                 .isNull();
     }
 
-    /** SQLite's JSON functions would end the statement for one of them. */
+    /** Any of these values would make SQLite's JSON functions abort the statement. */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -67,7 +67,7 @@ class KubernetesObjectTest {
                 "{\"a\":[1,]}",
                 "{{ .Values.x }}"
             })
-    void whatOnlyBeginsLikeJsonIsNone(String text) {
+    void returnsNullForMalformedJson(String text) {
         assertThat(KubernetesObject.json(text.getBytes(StandardCharsets.UTF_8))).isNull();
     }
 }
