@@ -21,6 +21,7 @@ import javax.naming.ldap.Rdn;
  */
 public record AccessConfig(
         TokenSettings tokens, int bcryptCost, Function<X509Certificate, Caller> holders, boolean socketsAreTrusted) {
+    /** Simple tokens, bcrypt cost 10, the certificate's common name as the user, and no trust in Unix sockets. */
     public static final AccessConfig DEFAULT =
             new AccessConfig(TokenSettings.SIMPLE, Passwords.COST, AccessConfig::commonName, false);
 

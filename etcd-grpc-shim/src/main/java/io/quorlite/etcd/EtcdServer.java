@@ -123,6 +123,7 @@ public final class EtcdServer implements AutoCloseable {
         server.stop();
     }
 
+    /** Stops the server, like {@link #stop}. */
     @Override
     public void close() {
         stop();

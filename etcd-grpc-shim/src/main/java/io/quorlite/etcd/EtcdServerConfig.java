@@ -143,6 +143,7 @@ public record EtcdServerConfig(
         return numbers[0] + "." + numbers[1] + ".0";
     }
 
+    /** Returns a builder with the default settings. */
     public static Builder builder() {
         return new Builder();
     }
@@ -166,30 +167,36 @@ public record EtcdServerConfig(
 
         private Builder() {}
 
+        /** Adds a TCP address or a {@link java.net.UnixDomainSocketAddress} to listen on. */
         public Builder listen(SocketAddress address) {
             listen.add(address);
             return this;
         }
 
+        /** Adds a TCP address to listen on. Port 0 selects a free port; see {@link EtcdServer#port}. */
         public Builder listen(String host, int port) {
             return listen(new InetSocketAddress(host, port));
         }
 
+        /** Sets the etcd version to report, as major.minor.patch. */
         public Builder version(String version) {
             this.version = version;
             return this;
         }
 
+        /** Sets the store's election timeout, which determines when calls that require a leader are rejected. */
         public Builder electionTimeout(Duration electionTimeout) {
             this.electionTimeout = electionTimeout;
             return this;
         }
 
+        /** Sets the size limit of a write request, in bytes. */
         public Builder requestBytesMax(int requestBytesMax) {
             this.requestBytesMax = requestBytesMax;
             return this;
         }
 
+        /** Sets the limit of open streams per connection. */
         public Builder concurrentStreamsMax(int concurrentStreamsMax) {
             this.concurrentStreamsMax = concurrentStreamsMax;
             return this;
@@ -228,6 +235,12 @@ public record EtcdServerConfig(
             return this;
         }
 
+        /**
+         * Returns the settings.
+         *
+         * @throws IllegalArgumentException if there is no listen address, the version is malformed, or the watch
+         *     progress interval is less than 1 ms
+         */
         public EtcdServerConfig build() {
             return new EtcdServerConfig(
                     listen,

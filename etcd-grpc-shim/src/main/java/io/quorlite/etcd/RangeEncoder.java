@@ -13,8 +13,8 @@ import java.util.List;
  * The output is identical to protobuf's encoding. An instance serves one read on one thread.
  *
  * <pre>
- * RangeResponse: 1 header, 2 kvs {1 key, 2 create_revision, 3 mod_revision, 4 version, 5 value, 6 lease}, 3 more, 4
- * count
+ * RangeResponse: 1 header, 2 kvs {1 key, 2 create_revision, 3 mod_revision, 4 version, 5 value, 6 lease},
+ *                3 more, 4 count
  * </pre>
  */
 final class RangeEncoder implements RangeSink<EncodedReply> {

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * external issuer. Immutable.
  */
 public final class TokenSettings {
+    /** etcd's simple tokens, which are the default. */
     public static final TokenSettings SIMPLE = new TokenSettings(null, Duration.ZERO);
 
     private static final String FORM =

@@ -117,7 +117,7 @@ public record DataFolder(Path root) {
         return root.resolve("node.log");
     }
 
-    /** Returns the directory for the launcher's class cache, which is used if no other location is writable. */
+    /** Returns the directory for the launcher's class cache, for a service that can write nowhere else. */
     public Path cache() {
         return root.resolve("cache");
     }

@@ -115,7 +115,8 @@ class CsvImportTest {
                 "UTF-16BE     | n | ; | \\n",
                 "windows-1252 | n | ; | \\r\\n",
             })
-    void detectsEncodingSeparatorAndLineEnding(String charset, String marked, String separator, String end) throws Exception {
+    void detectsEncodingSeparatorAndLineEnding(String charset, String marked, String separator, String end)
+            throws Exception {
         String text = PEOPLE.replace("§", separator.replace("T", "\t"))
                 .replace("\n", end.replace("\\r", "\r").replace("\\n", "\n"));
         Path file = file(text, Charset.forName(charset), marked.equals("y") ? "\ufeff" : "");

@@ -25,7 +25,8 @@ class KubernetesKeyTest {
         "compact_rev_key,                                    ,                                    ,        ",
         "/registry/,                                         ,                                    ,        ",
     })
-    void parsesResourceNamespaceAndName(String key, @Nullable String resource, @Nullable String namespace, @Nullable String name) {
+    void parsesResourceNamespaceAndName(
+            String key, @Nullable String resource, @Nullable String namespace, @Nullable String name) {
         KubernetesKey expected = resource == null ? null : new KubernetesKey(resource, namespace, name);
 
         assertThat(KubernetesKey.of(key)).isEqualTo(expected);
