@@ -14,19 +14,23 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Gives classes compiled for a Java before 6 what later ones bring: stack maps, by which the JVM verifies them. It keeps none without
- * in its cache of linked classes, nor any class that extends one.
+ * Build tool that adds stack map frames to classes compiled for Java 5 or older. The JVM's AOT cache of linked classes
+ * excludes any class without stack maps, and all its subclasses.
  */
 final class StackMaps {
     private StackMaps() {}
 
-    /** @param arguments a folder with classes, which are replaced */
+    /**
+     * Rewrites the old class files in place.
+     *
+     * @param arguments the directory that contains the class files
+     */
     public static void main(String[] arguments) throws IOException {
         Path folder = Path.of(arguments[0]);
         URLClassLoader classes = new URLClassLoader(new URL[] {folder.toUri().toURL()});
         ClassFile format = ClassFile.of(
                 StackMapsOption.GENERATE_STACK_MAPS,
-                ConstantPoolSharingOption.NEW_POOL, // else methods are copied as they are
+                ConstantPoolSharingOption.NEW_POOL, // otherwise methods are copied unchanged, without stack maps
                 ClassHierarchyResolverOption.of(ClassHierarchyResolver.ofResourceParsing(classes)));
         List<Path> files;
         try (Stream<Path> all = Files.walk(folder)) {

@@ -22,8 +22,9 @@ import java.util.stream.Stream;
 import java.util.zip.ZipFile;
 
 /**
- * Makes of Maven's list of dependencies the bill of materials of an archive: with the hashes of the files that lie in it, and
- * with what is no dependency, such as the Java runtime. Run by {@code bin/archive}, on the JDK that gives the runtime.
+ * Builds the software bill of materials (SBOM) of a release archive from Maven's dependency list. Adds the hashes of
+ * the files in the archive and the components that are not Maven dependencies, such as the Java runtime.
+ * {@code bin/archive} runs it on the JDK that provides the bundled runtime.
  */
 final class Sbom {
     private final JsonArray components;
@@ -34,7 +35,12 @@ final class Sbom {
         this.lib = lib;
     }
 
-    /** @param args Maven's list; the archive's tree; the pom of the repackaged Raft engine; where the bill goes */
+    /**
+     * Writes the SBOM.
+     *
+     * @param args Maven's dependency list; the archive's root directory; the POM of the repackaged Raft library; the
+     *     output file
+     */
     public static void main(String[] args) throws Exception {
         JsonObject bill = new Gson().fromJson(Files.readString(Path.of(args[0])), JsonObject.class);
         JsonObject subject = bill.getAsJsonObject("metadata").getAsJsonObject("component");
@@ -47,7 +53,7 @@ final class Sbom {
         Files.writeString(Path.of(args[3]), gson.toJson(bill) + "\n");
     }
 
-    /** Nothing is listed that is not there, and nothing is there that is not listed. */
+    /** Checks that the listed dependencies and the JARs in {@code lib} match exactly, and records each JAR's hash. */
     private void compareWithFiles() throws Exception {
         Set<String> unlisted = new TreeSet<>();
         try (Stream<Path> jars = Files.list(lib)) {
@@ -87,7 +93,7 @@ final class Sbom {
         component.add("hashes", hashes);
     }
 
-    /** What is inside others, which scanners would not find. */
+    /** Adds the components that are shaded into or bundled with other JARs, which scanners would otherwise miss. */
     private void addContents(String enginePom) throws IOException {
         within("quorlite-raft-engine", "com.alipay.sofa", "jraft-core", property(enginePom, "jraft"), "Apache-2.0");
         within(
@@ -121,7 +127,7 @@ final class Sbom {
         outer.getAsJsonArray("components").add(inner);
     }
 
-    /** Its parts have one. */
+    /** Returns the version of the Netty that is shaded into gRPC. All Netty modules share that version. */
     private String nettyVersion() throws IOException {
         Path jar = lib.resolve("grpc-netty-shaded-" + text(named("grpc-netty-shaded"), "version") + ".jar");
         Properties versions = new Properties();
@@ -152,7 +158,11 @@ final class Sbom {
         return component("library", name, version, "license", id);
     }
 
-    /** @param license of the form that {@code kind} names */
+    /**
+     * Creates an SBOM component.
+     *
+     * @param license a license object if {@code kind} is "license", an SPDX string if it is "expression"
+     */
     private static JsonObject component(String type, String name, String version, String kind, JsonElement license) {
         JsonObject choice = new JsonObject();
         choice.add(kind, license);

@@ -3,7 +3,7 @@ package io.quorlite.agent;
 import io.quorlite.agent.cli.CommandLines;
 import io.quorlite.agent.cli.PlainRun;
 
-/** Where the process begins. */
+/** The entry point of the {@code node-agent} process. */
 public final class Main {
     private Main() {}
 

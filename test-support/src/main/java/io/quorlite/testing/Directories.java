@@ -6,11 +6,11 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 
-/** Members' directories, as tests put them together. */
+/** Helpers for copying members' data directories in tests. */
 public final class Directories {
     private Directories() {}
 
-    /** Copies a file, or a directory with all that is in it. What a running member removes meanwhile is left out. */
+    /** Copies a file or a directory tree. Skips files that a running member deletes during the copy. */
     public static void copy(Path from, Path to) throws IOException {
         Files.copy(from, to);
         if (!Files.isDirectory(to)) {
@@ -21,7 +21,7 @@ public final class Directories {
                 try {
                     copy(file, to.resolve(from.relativize(file)));
                 } catch (NoSuchFileException gone) {
-                    // as a file that has taken another's place
+                    // for example a temporary file that was renamed in the meantime
                 }
             }
         }

@@ -1,6 +1,9 @@
 package io.quorlite.testing;
 
-/** The share of their seeds, sequences or writes that long tests run: {@code -Dtest.share}, or 1 if the property is not set. */
+/**
+ * Scales long tests. {@code -Dtest.share} sets the fraction of their seeds, sequences or writes to run; the default is
+ * 1.
+ */
 public final class Effort {
     private static final double SHARE = Double.parseDouble(System.getProperty("test.share", "1"));
 
@@ -11,7 +14,7 @@ public final class Effort {
         return SHARE >= 1;
     }
 
-    /** Returns the share of {@code all}, and at least 1. */
+    /** Returns {@code all} scaled by the configured fraction, and at least 1. */
     public static int of(int all) {
         return (int) Math.max(1, Math.ceil(all * SHARE));
     }

@@ -22,8 +22,8 @@ import org.slf4j.event.Level;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /**
- * Looks at a node's counters every two seconds and keeps what became of them for ten minutes, and the last events. That is all it costs
- * while nobody asks. Thread-safe.
+ * Samples a node's metrics every two seconds (one step) and keeps ten minutes of samples and the last 100 events. Does
+ * no other work until it is queried. Thread-safe.
  */
 public final class ActivityLog implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ActivityLog.class);
@@ -42,15 +42,15 @@ public final class ActivityLog implements AutoCloseable {
         return thread;
     });
 
-    private final Deque<Sample> samples = new ArrayDeque<>(); // guarded by this, as all below
+    private final Deque<Sample> samples = new ArrayDeque<>(); // guarded by this, as are all fields below
     private final Deque<Event> events = new ArrayDeque<>();
     private int step;
     private @Nullable Counters counters;
     private @Nullable View view;
 
-    /** What a node knows of certificates. */
+    /** Suppliers of the expiry time of the node's certificate and of the set of trusted CAs. */
     public record Certificates(Supplier<@Nullable Instant> end, Supplier<Set<String>> authorities) {
-        /** Of a node in plain text. */
+        /** The value for a node without TLS. */
         public static final Certificates NONE = new Certificates(() -> null, Set::of);
     }
 
@@ -62,14 +62,14 @@ public final class ActivityLog implements AutoCloseable {
         note(Kind.STARTED, name + " started");
     }
 
-    /** Begins to look. It must be closed before the store is. */
+    /** Creates a log and starts sampling. Close the log before closing the store. */
     public static ActivityLog start(String name, Datastore store, CallCounts calls, Certificates certificates) {
         ActivityLog log = new ActivityLog(name, store, calls, certificates);
         var unused = log.steps.scheduleAtFixedRate(log::look, 0, STEP_MILLIS, TimeUnit.MILLISECONDS);
         return log;
     }
 
-    /** To be shown with the next step, and logged. */
+    /** Logs an event and records it for display with the next step. */
     public void note(Kind kind, String text) {
         note(kind, text, Map.of());
     }
@@ -92,7 +92,7 @@ public final class ActivityLog implements AutoCloseable {
         try {
             step();
         } catch (RuntimeException e) {
-            LOG.debug("the node's activity cannot be told", e); // while a copy of the database is put in place, say
+            LOG.debug("the node's activity cannot be told", e); // for example while a snapshot is being installed
         }
     }
 
@@ -118,9 +118,9 @@ public final class ActivityLog implements AutoCloseable {
     }
 
     /**
-     * What came after a step.
+     * Returns the samples and events that are newer than the given step.
      *
-     * @param after the last step that is known to who asks; 0 for none
+     * @param after the last step that the caller has seen; 0 for none
      */
     public synchronized Activity since(long after) {
         List<Sample> newer = new ArrayList<>(samples);

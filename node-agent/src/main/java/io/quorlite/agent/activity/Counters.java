@@ -9,17 +9,18 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What {@code /metrics} counts of keys, watches and clients' calls, read at one moment. All but {@code watches} only grow.
+ * A point-in-time reading of the key, watch and client call metrics that {@code /metrics} also exports. All except
+ * {@code watches} are monotonic counters.
  *
- * @param atNanos of a clock that only goes on
- * @param watches that are open
+ * @param atNanos the time of the reading, from {@code System.nanoTime}
+ * @param watches the number of open watches
  */
 record Counters(long atNanos, long writes, long reads, long events, int watches, Calls writeCalls, Calls readCalls) {
     private static final String KEYS = "etcdserverpb.KV";
     private static final String READS = "Range";
     private static final String COMPACTIONS = "Compact";
 
-    /** Calls of clients that have ended, and how long they took together. */
+    /** The number of completed client calls and their total duration. */
     record Calls(long ended, long nanos) {
         static final Calls NONE = new Calls(0, 0);
 
@@ -27,7 +28,7 @@ record Counters(long atNanos, long writes, long reads, long events, int watches,
             return new Calls(ended + more.total(), nanos + more.sumNanos());
         }
 
-        /** What a call took on average; null where none ended. */
+        /** Returns the mean call duration since {@code earlier} in milliseconds, or null if no call completed. */
         @Nullable Double millisSince(Calls earlier) {
             long calls = ended - earlier.ended;
             return calls <= 0 ? null : (Double) ((nanos - earlier.nanos) / 1e6 / calls);
@@ -59,7 +60,7 @@ record Counters(long atNanos, long writes, long reads, long events, int watches,
                 reads);
     }
 
-    /** What became of it since {@code earlier}. */
+    /** Returns the rates and mean latencies since {@code earlier} as the sample for step {@code number}. */
     Sample since(Counters earlier, int number) {
         double seconds = Math.max(1, atNanos - earlier.atNanos) / (double) TimeUnit.SECONDS.toNanos(1);
         return new Sample(

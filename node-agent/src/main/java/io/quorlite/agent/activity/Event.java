@@ -4,15 +4,15 @@ import java.time.Instant;
 import java.util.Locale;
 
 /**
- * Something that happened in the cluster, as this node saw it.
+ * A cluster event as observed by this node.
  *
- * @param number of the step in which it was seen
- * @param at RFC 3339
- * @param kind a word for programs, see {@link Kind}
- * @param text one sentence for a person
+ * @param number the sampling step in which the event was observed
+ * @param at the time, RFC 3339
+ * @param kind the machine-readable type: a {@link Kind} in lower case
+ * @param text a one-sentence description for display
  */
 public record Event(int number, String at, String kind, String text) {
-    /** What an event is about. */
+    /** The type of an event. */
     public enum Kind {
         STARTED,
         LEADER,

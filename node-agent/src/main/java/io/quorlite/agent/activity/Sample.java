@@ -3,15 +3,15 @@ package io.quorlite.agent.activity;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A point of the charts: what a node did in the seconds before.
+ * One data point of the activity charts, covering one sampling step.
  *
- * @param number of the step, from 1 on
- * @param writes changes of keys a second, whoever's clients made them: each member applies all
- * @param reads a second, on this node
- * @param writeMillis what writing calls of this node's clients took on average; null where there were none
- * @param readMillis the same of reading ones
- * @param watches that were open
- * @param events sent to watches a second
+ * @param number the step number, starting at 1
+ * @param writes key changes per second in the whole cluster, since every member applies all writes
+ * @param reads range reads per second on this node
+ * @param writeMillis the mean latency of write calls to this node; null if there were none
+ * @param readMillis the mean latency of read calls to this node; null if there were none
+ * @param watches the number of open watches
+ * @param events watch events sent per second
  */
 public record Sample(
         int number,

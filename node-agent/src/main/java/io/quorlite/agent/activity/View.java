@@ -18,14 +18,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the cluster looks from one node at one moment. Two of them, one after the other, tell what happened between. Pure but for
- * {@link #read}.
+ * The cluster's state as seen by one node at one moment. Events are derived by comparing two consecutive views. Pure
+ * except for {@link #read}.
  *
- * @param leaderId 0 for none
- * @param members by id
- * @param certificateEnd of the node's own; null for a node in plain text
- * @param authorities that sign certificates which are believed
- * @param backups that the cluster makes by itself
+ * @param leaderId 0 if no leader is known
+ * @param members the members by ID
+ * @param certificateEnd the expiry time of this node's certificate; null for a node without TLS
+ * @param authorities the trusted CAs
+ * @param backups the state of the cluster's scheduled backups
  */
 record View(
         long selfId,
@@ -46,7 +46,11 @@ record View(
 
     record Seen(String name, boolean votes, Contact contact) {}
 
-    /** @param before how a member looked last; empty at first */
+    /**
+     * Reads the current view from the store.
+     *
+     * @param before the members in the previous view, by ID; empty on the first call
+     */
     static View read(
             Datastore store, Map<Long, Seen> before, @Nullable Instant certificateEnd, Set<String> authorities) {
         DatastoreStatus status = store.status();
@@ -83,13 +87,13 @@ record View(
     }
 
     /**
-     * An event before it has its time.
+     * An event that has no timestamp or step number yet.
      *
-     * @param facts what the text says, by name, for programs
+     * @param facts the values in {@code text} as structured log fields
      */
     record Change(Kind kind, String text, Map<String, Object> facts) {}
 
-    /** What happened since {@code before}, in the order in which it is told. */
+    /** Returns the changes since {@code before}, in reporting order. */
     List<Change> since(View before) {
         List<Change> changes = new ArrayList<>();
         members(before, changes);

@@ -1,4 +1,4 @@
-/** What a node remembers of its last minutes, for whoever looks at it: figures for charts, and what happened in its cluster. */
+/** A node's recent activity, kept in memory for display: metric samples for charts, and cluster events. */
 @NullMarked
 package io.quorlite.agent.activity;
 

@@ -35,8 +35,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes the cluster's backups when it is this member's turn: says in the cluster's state that it does, makes one, verifies
- * it, deletes the oldest and says what came of it. On a thread of its own.
+ * Takes the cluster's scheduled backups on a background thread. If a backup is due on this member, the thread claims it
+ * in the replicated {@link BackupState}, writes and verifies the file, records the result and deletes the oldest
+ * backups.
  */
 public final class BackupKeeper implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BackupKeeper.class);
@@ -45,10 +46,10 @@ public final class BackupKeeper implements AutoCloseable {
     private static final Duration PAUSE = Duration.ofSeconds(1);
     private static final long CALL_SECONDS = 10;
 
-    /** To say what came of a backup: the cluster may be without a leader for a while. */
+    /** The maximum number of attempts to record a backup's result; the cluster may be without a leader for a while. */
     private static final int REPORTS_MAX = 30;
 
-    /** While somebody makes one by hand. */
+    /** The maximum number of attempts to start a backup while a manual backup is in progress. */
     private static final int TURNS_WAITED_MAX = 20;
 
     private static final long TURN_SECONDS = 30;
@@ -77,14 +78,17 @@ public final class BackupKeeper implements AutoCloseable {
     }
 
     /**
+     * Starts the backup thread.
+     *
      * @param node this node's name
-     * @param staging on the node's disk; what a crash leaves there is cleaned at its start
+     * @param staging a local directory for temporary files, which the node cleans at startup
      */
     public static BackupKeeper start(Datastore store, String node, Path staging, BackupSettings settings) {
         BackupKeeper keeper = new BackupKeeper(store, node, staging, settings);
         keeper.thread.setDaemon(true);
         keeper.thread.start();
-        store.system().listen(() -> LockSupport.unpark(keeper.thread)); // who waits may have to wait less
+        // a changed record may bring the next backup forward
+        store.system().listen(() -> LockSupport.unpark(keeper.thread));
         return keeper;
     }
 
@@ -103,7 +107,7 @@ public final class BackupKeeper implements AutoCloseable {
             Duration left = PAUSE;
             try {
                 if (!current) {
-                    records.sync().get(CALL_SECONDS, TimeUnit.SECONDS); // what it sees first is to be no old state
+                    records.sync().get(CALL_SECONDS, TimeUnit.SECONDS); // the first check must not see stale records
                     current = true;
                 }
                 left = look();
@@ -120,7 +124,7 @@ public final class BackupKeeper implements AutoCloseable {
         }
     }
 
-    /** Makes a backup where it is time for that; returns how long it is until then. */
+    /** Takes a backup if one is due on this member. Returns the time until the next check. */
     private Duration look() throws ExecutionException, TimeoutException, InterruptedException {
         BackupSettings own = settings;
         ClusterSchedule schedule =
@@ -158,7 +162,7 @@ public final class BackupKeeper implements AutoCloseable {
         Failure failed = state.failure();
         UnderWay other = state.underWay();
         if (other != null && (other.member().equals(self) || !members.contains(other.member()))) {
-            other = null; // a former life, or a former member
+            other = null; // a stale claim, from this member's previous process run or from a removed member
         }
         return new Times(
                 Duration.ofNanos(nanos - startNanos),
@@ -203,12 +207,14 @@ public final class BackupKeeper implements AutoCloseable {
     private static void prune(ScheduledFiles files, int keep, Path newest) {
         try {
             files.prune(keep, newest);
-        } catch (IOException | RuntimeException e) { // the new one was made all the same
+        } catch (IOException | RuntimeException e) { // the new backup still succeeded
             LOG.warn("old backups beside {} stay, as they cannot be deleted: {}", newest, Diagnosis.describe(e));
         }
     }
 
-    /** Whoever has the directory that it goes to never has it as it was. */
+    /**
+     * Writes an encrypted backup. The plaintext exists only in the staging directory, never in the backup directory.
+     */
     private BackupFile.Verified encrypted(Path file, Passphrase passphrase) throws IOException, InterruptedException {
         Path plain = staging.resolve("backup-to-encrypt");
         BackupFile.Verified verified;
@@ -246,7 +252,9 @@ public final class BackupKeeper implements AutoCloseable {
         }
     }
 
-    /** Loud once, and then again when it is something else. */
+    /**
+     * Records a failed attempt in the cluster's state. Logs a warning only if the error differs from the previous one.
+     */
     private void failed(String self, BackupSettings own, Exception e) throws InterruptedException {
         String described = Diagnosis.describe(e).replaceAll("\\p{Cntrl}", "?");
         String problem = described.substring(0, Math.min(PROBLEM_CHARS_MAX, described.length()));
@@ -270,7 +278,10 @@ public final class BackupKeeper implements AutoCloseable {
                 null));
     }
 
-    /** A node that stops leaves it to the others, at once. */
+    /**
+     * Releases this member's claim on the backup at shutdown, so that other members need not wait for the claim to time
+     * out.
+     */
     private void giveBack(String self) throws InterruptedException {
         var unusedFlag = Thread.interrupted();
         Optional<SystemRecord> stored = records.get(BackupState.RECORD);
@@ -284,7 +295,10 @@ public final class BackupKeeper implements AutoCloseable {
         }
     }
 
-    /** Tells the cluster; where it cannot be told for long it will learn from the next one. */
+    /**
+     * Applies {@code change} to the replicated backup state, with retries. If all attempts fail, logs a warning; the
+     * next backup then updates the state.
+     */
     private void report(UnaryOperator<BackupState> change) throws InterruptedException {
         for (int attempt = 0; attempt < REPORTS_MAX && !closed; attempt++) {
             try {
@@ -312,7 +326,7 @@ public final class BackupKeeper implements AutoCloseable {
         return String.format(Locale.ROOT, "%016x", memberId);
     }
 
-    /** Has a backup that is under way end soon, and waits for that a moment. */
+    /** Interrupts any backup in progress and waits up to five seconds for the thread to exit. */
     @Override
     public void close() {
         closed = true;

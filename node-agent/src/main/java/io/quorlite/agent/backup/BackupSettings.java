@@ -12,13 +12,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node's configuration says of backups.
+ * The backup settings in a node's configuration.
  *
- * @param on whether this node makes any by itself
- * @param every how often the cluster makes one, where no {@link ClusterSchedule} says it
- * @param keep how many are kept, likewise
- * @param directory where they go
- * @param passphraseFile what they are encrypted with; null for not at all
+ * @param on whether this node takes scheduled backups
+ * @param every the backup interval, unless a {@link ClusterSchedule} overrides it
+ * @param keep the number of backups to retain, unless a {@link ClusterSchedule} overrides it
+ * @param directory the directory for the backup files
+ * @param passphraseFile the file with the encryption passphrase; null for no encryption
  */
 public record BackupSettings(
         boolean on,
@@ -26,20 +26,25 @@ public record BackupSettings(
         int keep,
         Path directory,
         @Nullable Path passphraseFile) {
-    /** Shorter, one would hardly end before the next. */
+    /** The minimum interval. With a shorter one, a backup would hardly finish before the next is due. */
     public static final Duration EVERY_MIN = Duration.ofSeconds(5);
 
     public static final Duration EVERY_MAX = Duration.ofDays(366);
     public static final int KEEP_MAX = 10_000;
 
-    /** The settings that it is made of. */
+    /** The configuration keys that these settings are read from. */
     public static final List<Key> KEYS = List.of(
             Key.BACKUP_SCHEDULE, Key.BACKUP_EVERY, Key.BACKUP_KEEP, Key.BACKUP_DIRECTORY, Key.BACKUP_PASSPHRASE_FILE);
 
-    /** @throws Refusal where a setting is none */
+    /**
+     * Reads the settings from a configuration. Relative paths are resolved against {@code dataDirectory}.
+     *
+     * @throws Refusal if a setting is invalid
+     */
     public static BackupSettings of(Configuration config, Path dataDirectory) {
         String schedule = config.text(Key.BACKUP_SCHEDULE).toLowerCase(Locale.ROOT);
-        boolean on = schedule.equals("on") || schedule.equals("true"); // YAML takes on for a word, others for a truth
+        // some YAML parsers read "on" as a string, others as the boolean true
+        boolean on = schedule.equals("on") || schedule.equals("true");
         if (!on && !schedule.equals("off") && !schedule.equals("false")) {
             throw config.wrong(Key.BACKUP_SCHEDULE, "on or off, not '" + config.text(Key.BACKUP_SCHEDULE) + "'");
         }
@@ -61,7 +66,7 @@ public record BackupSettings(
                 passphraseFile.isEmpty() ? null : root.resolve(passphraseFile));
     }
 
-    /** Of a host's node, whether it runs or not. */
+    /** Reads the settings of the node in {@code folder}. The node need not be running. */
     public static BackupSettings of(DataFolder folder) {
         return of(Configuration.load(Map.of(), System.getenv(), folder.config()), folder.root());
     }
@@ -70,7 +75,7 @@ public record BackupSettings(
         return every.compareTo(EVERY_MIN) >= 0 && every.compareTo(EVERY_MAX) <= 0;
     }
 
-    /** What holds where nobody has set anything for the whole cluster. */
+    /** Returns the schedule that applies if no cluster-wide schedule is set. */
     public ClusterSchedule schedule() {
         return new ClusterSchedule(true, every.toMillis(), keep);
     }

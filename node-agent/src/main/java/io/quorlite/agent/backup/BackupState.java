@@ -7,12 +7,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the cluster knows of the backups that it makes by itself. It is a system record, so that any member can tell, and
- * none of them begins what another one does.
+ * The replicated state of the cluster's scheduled backups. It is a system record, so that any member can report it and
+ * no two members start the same backup.
  *
- * @param last the newest that was made; null for none
- * @param failure of the newest attempt; null where it succeeded, or there was none
- * @param underWay who makes one; null for nobody
+ * @param last the latest successful backup; null if there is none
+ * @param failure the failure of the latest attempt; null if it succeeded or there was no attempt
+ * @param underWay the backup in progress; null if there is none
  */
 public record BackupState(
         @Nullable Made last,
@@ -22,22 +22,33 @@ public record BackupState(
     public static final BackupState NONE = new BackupState(null, null, null);
 
     /**
-     * A backup that was made and verified.
+     * A completed and verified backup.
      *
-     * @param member the id of the one that made it, in hexadecimal digits
-     * @param node its name
-     * @param everyMillis when the next one was due, from then on
+     * @param member the ID of the member that took the backup, in hexadecimal
+     * @param node the name of that member
+     * @param everyMillis the backup interval in effect at that time
      */
     public record Made(
             String member, String node, String file, long bytes, long revision, long atMillis, long everyMillis) {}
 
-    /** @param count how many attempts have failed in a row */
+    /**
+     * A failed backup attempt.
+     *
+     * @param count the number of consecutive failed attempts
+     */
     public record Failure(String member, String node, String problem, int count, long atMillis) {}
 
-    /** @param sinceMillis when it began */
+    /**
+     * A member's claim on the backup in progress.
+     *
+     * @param sinceMillis the start time, in milliseconds since the epoch
+     */
     public record UnderWay(String member, long sinceMillis) {}
 
-    /** What cannot be read, as a later version may have written it, counts as none. */
+    /**
+     * Decodes the record. Returns {@link #NONE} if it is missing or unreadable, for example because a later version
+     * wrote it.
+     */
     public static BackupState of(Optional<SystemRecord> stored) {
         return RecordJson.read(stored, BackupState.class).orElse(NONE);
     }

@@ -7,14 +7,14 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the cluster stands with the backups that it makes by itself, for people and programs. What is not known is null.
+ * The status of the cluster's scheduled backups, as reported to operators and in JSON. Unknown values are null.
  *
- * @param lastSuccess when the newest one was made, RFC 3339
- * @param ageSeconds of the newest one
- * @param node the name of the member that has it, at {@code file}
- * @param everySeconds from one to the next; null as long as none was made, and where there are to be none
- * @param next when the next one is due, RFC 3339
- * @param failure why the newest attempt failed, and on which member
+ * @param lastSuccess the time of the latest backup, RFC 3339
+ * @param ageSeconds the age of the latest backup
+ * @param node the name of the member that stores the latest backup, at {@code file}
+ * @param everySeconds the backup interval; null before the first backup and if the schedule is off
+ * @param next the time at which the next backup is due, RFC 3339
+ * @param failure why the latest attempt failed, and on which member
  */
 public record BackupStatus(
         @Nullable String lastSuccess,
@@ -27,10 +27,10 @@ public record BackupStatus(
         @Nullable String next,
         boolean underWay,
         @Nullable String failure) {
-    /** Of a cluster that has made none. */
+    /** The status of a cluster that has taken no backups. */
     public static final BackupStatus NONE = of(BackupState.NONE, null, Instant.EPOCH);
 
-    /** As any member knows it. */
+    /** Returns the status according to the replicated system records. Works on any member. */
     public static BackupStatus of(SystemRecords records, Instant now) {
         return of(
                 BackupState.of(records.get(BackupState.RECORD)),
@@ -38,7 +38,11 @@ public record BackupStatus(
                 now);
     }
 
-    /** @param schedule null where nobody has set one for the cluster */
+    /**
+     * Derives the status from the backup state.
+     *
+     * @param schedule null if no cluster-wide schedule is set
+     */
     static BackupStatus of(BackupState state, @Nullable ClusterSchedule schedule, Instant now) {
         BackupState.Failure failure = state.failure();
         String problem = failure == null ? null : "on " + failure.node() + ": " + failure.problem();
@@ -62,12 +66,12 @@ public record BackupStatus(
                 problem);
     }
 
-    /** How old the newest one is, as people say it; null where there is none. */
+    /** Returns the age of the latest backup in human-readable form, or null if there is no backup. */
     public @Nullable String age() {
         return ageSeconds == null ? null : Durations.words(Duration.ofSeconds(Math.max(1, ageSeconds)));
     }
 
-    /** Whether one should have been made long ago, and nobody said why it was not. */
+    /** Returns whether the latest backup is older than twice the backup interval. */
     public boolean isOverdue() {
         return everySeconds != null && ageSeconds != null && ageSeconds > 2 * everySeconds;
     }

@@ -6,17 +6,24 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When a member is to make the cluster's next backup. One that does not lead comes first, and of those the one that made
- * the last, so that they lie in one place; the others stand in for it some minutes later. Pure.
+ * Decides when a member should start the cluster's next scheduled backup. Followers have priority over the leader.
+ * Among them, the member that took the last backup goes first, so that the backups stay on one host; the other members
+ * take over some minutes later. Pure.
  */
 final class BackupTurn {
-    /** After a start, and from one stand-in to the next, others have the machine for so long at most. */
+    /**
+     * The upper limit of the step, which is the delay after a node starts. Members of successive priorities are half a
+     * step apart.
+     */
     private static final Duration STEP_MAX = Duration.ofMinutes(10);
 
-    /** As parts of the interval: ten minutes and two hours in twelve. */
+    /** The number of steps per backup interval: a twelve-hour interval gives a ten-minute step. */
     private static final int STEPS = 72;
 
-    /** However short the interval is, who comes first must be able to. */
+    /**
+     * The minimum delay between priorities, so that the preferred member has time to start even if the interval is
+     * short.
+     */
     private static final Duration STAND_IN_MIN = Duration.ofSeconds(3);
 
     private static final int LOST_AFTER = 6;
@@ -27,7 +34,7 @@ final class BackupTurn {
 
     private BackupTurn() {}
 
-    /** Who comes first. */
+    /** A member's priority for taking the next backup. */
     enum Place {
         FIRST,
         NEXT,
@@ -35,10 +42,11 @@ final class BackupTurn {
     }
 
     /**
-     * How long ago something was, by this member's own steady clock; null for what was not.
+     * The time elapsed since several events, by this member's monotonic clock. A component is null if its event has not
+     * occurred.
      *
-     * @param start of this node
-     * @param othersStart when another member began one that it has not ended
+     * @param start since this node started
+     * @param othersStart since another member started a backup that it has not finished
      */
     record Times(
             Duration start,
@@ -46,7 +54,11 @@ final class BackupTurn {
             @Nullable Duration failure,
             @Nullable Duration othersStart) {}
 
-    /** @param members the ids of all of them */
+    /**
+     * Returns the priority of member {@code self}.
+     *
+     * @param members the IDs of all members
+     */
     static Place place(String self, String leader, List<String> members, BackupState state) {
         if (members.size() == 1) {
             return Place.FIRST;
@@ -61,9 +73,9 @@ final class BackupTurn {
     }
 
     /**
-     * How long it is until this member shall begin; zero or less for now.
+     * Returns the time until this member should start a backup; zero or negative means now.
      *
-     * @param failures how many attempts have failed in a row
+     * @param failures the number of consecutive failed attempts
      */
     static Duration left(Duration every, Times times, int failures, Place place) {
         Duration step = least(STEP_MAX, every.dividedBy(STEPS));
@@ -76,7 +88,10 @@ final class BackupTurn {
         return left.plus((standIn.compareTo(STAND_IN_MIN) < 0 ? STAND_IN_MIN : standIn).multipliedBy(place.ordinal()));
     }
 
-    /** A minute after the first failure, where the interval is twelve hours, then twice as long each time. */
+    /**
+     * Returns the retry backoff. For a twelve-hour interval it starts at one minute and doubles with each failure, up
+     * to one hour.
+     */
     static Duration retry(Duration every, int failures) {
         Duration first = every.dividedBy(10L * STEPS);
         Duration longest = least(RETRY_MAX, every);
@@ -93,8 +108,9 @@ final class BackupTurn {
     }
 
     /**
-     * When something was that a member reads of in a record. What changes while it looks on is now; for what was there
-     * before it has to believe the wall clock of whoever wrote it, and then one time only. Not thread-safe.
+     * Tracks the age of an event in a replicated record by the local monotonic clock. A change observed while this
+     * member runs counts as having happened at that moment. Only the first observation relies on the writer's wall
+     * clock. Not thread-safe.
      */
     static final class Sighting {
         private boolean looked;
@@ -102,10 +118,10 @@ final class BackupTurn {
         private long atNanos;
 
         /**
-         * How long ago it was; null for nothing.
+         * Returns the age of the event, or null if {@code what} is null.
          *
-         * @param what equal to what was seen before as long as it is the same
-         * @param wroteMillis when it was, by the writer's clock
+         * @param what the event; a value that is not equal to the previous one is a new event
+         * @param wroteMillis the time of the event, by the writer's wall clock
          */
         @Nullable Duration age(@Nullable Object what, long wroteMillis, long nowMillis, long nowNanos) {
             if (!looked || !Objects.equals(seen, what)) {

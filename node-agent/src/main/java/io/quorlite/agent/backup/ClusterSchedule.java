@@ -6,8 +6,8 @@ import io.quorlite.system.SystemRecord;
 import java.util.Optional;
 
 /**
- * When backups are made and how many are kept, as a command set it for the whole cluster: a system record. Where there is
- * none each node goes by its configuration.
+ * The cluster-wide backup interval and retention count, set by a command and stored as a system record. Without this
+ * record, each node uses its own configuration.
  */
 public record ClusterSchedule(boolean on, long everyMillis, int keep) {
     public static final String RECORD = "backup/schedule";

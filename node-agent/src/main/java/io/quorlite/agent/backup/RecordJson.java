@@ -6,11 +6,11 @@ import io.quorlite.system.SystemRecord;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
-/** Records of the cluster as this package reads them. */
+/** Decodes this package's system records from JSON. */
 final class RecordJson {
     private RecordJson() {}
 
-    /** Empty also for what another version has written so that this one cannot read it. */
+    /** Returns the decoded record, or empty if it is missing or in a format that this version cannot read. */
     static <T> Optional<T> read(Optional<SystemRecord> stored, Class<T> type) {
         try {
             return stored.map(one -> Json.read(new String(one.value().unsafeArray(), StandardCharsets.UTF_8), type));

@@ -7,16 +7,16 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 
-/** Which backups of a cluster go when there are newer ones. Pure. */
+/** The retention policy: selects which of a cluster's old backups to delete. Pure. */
 public final class Retention {
-    /** By revision first: wall clocks may have been wrong. */
+    /** Orders by revision first, because wall clocks may have been wrong. */
     private static final Comparator<Stored> NEWEST_FIRST = Comparator.comparing(
                     Stored::backup, Comparator.comparingLong(Backup::revision).thenComparing(Backup::created))
             .reversed();
 
     private Retention() {}
 
-    /** A backup in a file; what is damaged is none, and neither counts nor goes. */
+    /** A backup file and its metadata. Corrupt files are not represented, so they are neither counted nor deleted. */
     public record Stored(Path file, Backup backup) {}
 
     public static List<Stored> newestFirst(Collection<Stored> stored) {
@@ -24,10 +24,11 @@ public final class Retention {
     }
 
     /**
-     * All but the newest {@code keep}.
+     * Returns the backups to delete: all except the newest {@code keep}.
      *
-     * @param stored backups of one cluster
-     * @param whole the one that was read to its end and found good; it stays, and counts, however old it seems
+     * @param stored the backups of one cluster
+     * @param whole a fully verified backup; it is always retained and counts toward {@code keep}, however old it
+     *     appears
      */
     public static List<Stored> surplus(Collection<Stored> stored, int keep, Path whole) {
         List<Stored> others = new ArrayList<>(newestFirst(stored));

@@ -17,8 +17,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The backups that a cluster made by itself in a directory, which may have other files, and those of other clusters. They are
- * known by their names and by what they say of themselves; all else is left alone.
+ * One cluster's scheduled backup files in a directory that may also contain unrelated files and other clusters'
+ * backups. The files are identified by name and by the cluster ID in their metadata; all others are left alone.
  */
 public final class ScheduledFiles {
     private static final String PREFIX = "scheduled-";
@@ -34,14 +34,14 @@ public final class ScheduledFiles {
         this.clusterId = clusterId;
     }
 
-    /** Whether the cluster that it is of made it by itself. */
+    /** Returns whether the file's name marks it as a scheduled backup of the cluster that it belongs to. */
     public static boolean isOne(Stored stored) {
         return name(stored.file()).matches(prefix(stored.backup().clusterId()) + TIME);
     }
 
     /**
-     * Where the next one goes. Its directory is made where it is missing, for its owner alone, and what an attempt left there
-     * that was cut short goes.
+     * Returns the path for the next backup. Creates the directory with mode 0700 if it is missing, and deletes partial
+     * files left by interrupted attempts.
      */
     Path next(Instant now, boolean encrypted) throws IOException {
         if (Files.exists(directory) && !Files.isDirectory(directory)) {
@@ -58,7 +58,10 @@ public final class ScheduledFiles {
         return directory.resolve(prefix(clusterId) + "-" + IN_NAMES.format(now) + (encrypted ? ".db.enc" : ".db"));
     }
 
-    /** Deletes all but the newest. */
+    /**
+     * Deletes all except the newest {@code keep} backups. Never deletes {@code whole}, the backup that was just
+     * verified.
+     */
     void prune(int keep, Path whole) throws IOException {
         for (Stored one : Retention.surplus(stored(), keep, whole)) {
             Files.delete(one.file());
@@ -74,13 +77,17 @@ public final class ScheduledFiles {
                     stored.add(one);
                 }
             } catch (DamagedBackupException e) {
-                continue; // whoever looks for a backup will want to see it
+                continue; // keep the corrupt file: an operator searching for a backup will want to see it
             }
         }
         return stored;
     }
 
-    /** @param ending of their names, a regular expression */
+    /**
+     * Lists the regular files with this cluster's name prefix.
+     *
+     * @param ending a regular expression for the rest of the file name
+     */
     private List<Path> files(String ending) throws IOException {
         String names = prefix(clusterId) + ending;
         try (Stream<Path> files = Files.list(directory)) {

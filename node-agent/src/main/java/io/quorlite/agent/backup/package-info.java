@@ -1,6 +1,6 @@
 /**
- * Backups that the cluster makes by itself: when one is due and on which member, which of the old ones go, and what every
- * member knows of them. Begin with {@link io.quorlite.agent.backup.BackupState}.
+ * Scheduled backups: when a backup is due, which member takes it, which old backups are deleted, and the replicated
+ * state that all members share. Start reading at {@link io.quorlite.agent.backup.BackupState}.
  */
 @NullMarked
 package io.quorlite.agent.backup;

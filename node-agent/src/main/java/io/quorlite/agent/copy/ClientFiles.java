@@ -13,10 +13,11 @@ import java.security.GeneralSecurityException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whom a client believes and who it is, as files in PEM form.
+ * The credentials of an etcd client: PEM files with the trusted CA, the client certificate and its key, and an optional
+ * login.
  *
- * @param option what the options that name them begin with, for messages
- * @param certificate null for a client without one, and so is {@code key}
+ * @param option the prefix of the command-line options that name the files, for error messages
+ * @param certificate null if the client has no certificate; {@code key} is then null too
  * @param login null if the client does not log in as a user
  */
 public record ClientFiles(

@@ -1,13 +1,13 @@
 package io.quorlite.agent.copy;
 
 /**
- * What source and target have after a copy, key by key.
+ * The result of comparing source and target key by key after a copy.
  *
- * @param revision of the source when it was compared
- * @param keys that are equal in both, with their values and leases
- * @param expired keys whose time was over meanwhile, in one of them already
- * @param changed at the source since they were copied
- * @param wrong what is different for no such reason
+ * @param revision the source's revision at the comparison
+ * @param keys the number of keys with equal value and lease in both stores
+ * @param expired the number of keys whose lease has expired in one of the stores in the meantime
+ * @param changed the keys that changed at the source after they were copied
+ * @param wrong the keys that differ for any other reason
  */
 public record Comparison(long revision, long keys, long expired, Names changed, Names wrong) {
     public boolean isEqual() {

@@ -1,11 +1,11 @@
 package io.quorlite.agent.copy;
 
 /**
- * What a source has to be copied.
+ * A summary of the source's keys that are to be copied.
  *
- * @param revision of the source when it was read
- * @param leased how many of the keys end by themselves
- * @param tooLarge those that the target does not take, with their sizes
- * @param indexBytes the heap that the keys take in a Quorlite member
+ * @param revision the source's revision when it was read
+ * @param leased the number of keys attached to a lease
+ * @param tooLarge the keys that exceed the target's size limit, with their sizes
+ * @param indexBytes the heap that the keys' index needs in a Quorlite member
  */
 public record Contents(long revision, long keys, long bytes, long leased, Names tooLarge, long indexBytes) {}

@@ -8,9 +8,10 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies all keys of a source to a target, in three steps that go through both once and have a page of each in memory:
- * {@link #look}, {@link #copy}, {@link #compare}. After an interruption the same steps go on with what is there, and write
- * only what differs. Each step tells how many keys it has seen. For one thread.
+ * Copies all keys from a source to a target in three steps: {@link #look}, {@link #copy}, {@link #compare}. Each step
+ * is a single pass that holds one page of keys per store in memory, and reports the number of keys processed to a
+ * progress callback. After an interruption, running the steps again resumes the copy and writes only the differences.
+ * Not thread-safe.
  */
 public final class Copier {
     private final Source source;
@@ -23,7 +24,7 @@ public final class Copier {
         this.target = target;
     }
 
-    /** What there is to be copied; changes nothing. */
+    /** Scans the source and returns a summary of what would be copied. Changes nothing. */
     public Contents look(LongConsumer progress) {
         try (Entries entries = new WantedEntries(source.entries())) {
             long keys = 0;
@@ -52,10 +53,10 @@ public final class Copier {
     }
 
     /**
-     * Makes the target have what the source has now.
+     * Makes the target's keys equal to the source's current keys.
      *
-     * @return how many keys it wrote, or deleted because the source has them no more
-     * @throws Refusal if it is not empty, or somebody else writes to it
+     * @return the number of keys written, or deleted because the source no longer has them
+     * @throws Refusal if the target is not empty, or another client writes to it
      */
     public long copy(LongConsumer progress) {
         target.begin();
@@ -94,7 +95,7 @@ public final class Copier {
         if (wanted.isLeased()) {
             long seconds = source.ttlSeconds(wanted.lease());
             if (seconds <= 0) {
-                return false; // it ended since it was listed
+                return false; // the lease expired after the key was listed
             }
             target.grant(wanted.lease(), seconds);
         }
@@ -103,8 +104,8 @@ public final class Copier {
     }
 
     /**
-     * Reads both once more. What was written to the source since it was copied is told apart: a copy that is made again
-     * takes it over.
+     * Reads both stores again and compares them. Keys that changed at the source after the copy are reported separately
+     * from mismatches, because repeating the copy transfers them.
      */
     public Comparison compare(LongConsumer progress) {
         try (Entries wanted = new WantedEntries(source.entries());
@@ -151,25 +152,31 @@ public final class Copier {
         return receipt;
     }
 
-    /** A target may have a shortest time that it grants. */
+    /**
+     * Returns whether the key's lease, if any, has at least the source's TTL in the target. The TTL may be longer,
+     * because a target may enforce a minimum.
+     */
     private boolean livesAsLong(Entry entry) {
         return !entry.isLeased() || target.ttlSeconds(entry.lease()) >= source.ttlSeconds(entry.lease());
     }
 
-    /** One of them has the key no more, or not much longer, because its time was over there. */
+    /**
+     * Returns whether the entries differ because the key's lease has expired in the source ({@code here}) or the target
+     * ({@code there}).
+     */
     private boolean hasExpired(@Nullable Entry here, @Nullable Entry there) {
         if (here == null) {
             Entry copied = Objects.requireNonNull(there);
             return copied.isLeased() && source.hasEnded(copied.lease());
         }
-        // A lease of what was written since is not over in the target: it was never there.
+        // If the key was written after the copy, its lease did not expire in the target: it was never granted there.
         return here.isLeased() && here.revision() <= copiedRevision && target.hasEnded(here.lease());
     }
 
     /**
-     * Ends a copy that is whole: the target is a store like any other.
+     * Finishes a complete copy, after which the target is ready for normal use.
      *
-     * @return its revision
+     * @return the target's revision
      */
     public long finish() {
         return target.finish();

@@ -2,11 +2,11 @@ package io.quorlite.agent.copy;
 
 import org.jspecify.annotations.Nullable;
 
-/** A store's keys at one revision, in their order, a page of them in memory at a time. For one thread. */
+/** A cursor over a store's keys at one revision, in key order, with one page in memory at a time. Not thread-safe. */
 interface Entries extends AutoCloseable {
     long revision();
 
-    /** Null at the end. */
+    /** Returns the next entry, or null at the end. */
     @Nullable Entry next();
 
     @Override

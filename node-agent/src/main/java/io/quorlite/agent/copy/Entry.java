@@ -5,10 +5,10 @@ import io.quorlite.mvcc.Bytes;
 import java.util.Comparator;
 
 /**
- * A key as a store has it.
+ * A key-value pair read from a store.
  *
- * @param lease what it ends with, 0 for nothing
- * @param revision when it was last written
+ * @param lease the ID of the attached lease; 0 for none
+ * @param revision the key's mod revision
  */
 record Entry(ByteString key, ByteString value, long lease, long revision) {
     /** The order in which stores list their keys. */
@@ -18,12 +18,12 @@ record Entry(ByteString key, ByteString value, long lease, long revision) {
         return lease != 0;
     }
 
-    /** Whether clients find the same under the key. */
+    /** Returns whether both entries have the same value and lease. Revisions are ignored. */
     boolean isAs(Entry other) {
         return value.equals(other.value) && lease == other.lease;
     }
 
-    /** The key as a person reads it, whatever its bytes are. */
+    /** Returns the key in printable form, even if it is binary. */
     String name() {
         return text(key);
     }

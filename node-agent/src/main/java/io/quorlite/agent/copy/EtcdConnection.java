@@ -34,23 +34,25 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** One address at which etcd's protocol is spoken. For one thread. */
+/** A gRPC connection to one etcd-compatible endpoint. Not thread-safe. */
 public final class EtcdConnection implements AutoCloseable {
     private static final String UNIX = "unix:";
     private static final String SECURE = "https://";
     private static final String PLAIN = "http://";
 
-    /** The largest answer that is taken: some of the largest values. */
+    /** The maximum response size, large enough for several values of the maximum size. */
     private static final int ANSWER_BYTES_MAX = 32 << 20;
 
-    /** As the end of a range: there is none. Behind a key: the next one that there can be. */
+    /**
+     * A single zero byte. As a range end it means "no upper limit"; appended to a key it gives the next possible key.
+     */
     static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
     private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
 
     private static final long FIRST_CALL_SECONDS = 10;
     private static final long CALL_SECONDS = 60;
-    /** How long a store may be without a leader, or away, while keys are copied. */
+    /** How long calls are retried while the store is unreachable or has no leader. */
     private static final long ABSENCE_SECONDS = 30;
 
     private static final long PAUSE_MILLIS = 200;
@@ -128,16 +130,16 @@ public final class EtcdConnection implements AutoCloseable {
         }
     }
 
-    /** Whether a text is an address, and not the name of a file. */
+    /** Returns whether {@code text} is an endpoint URL rather than a file name. */
     public static boolean isAddress(String text) {
         return text.startsWith(UNIX) || text.startsWith(SECURE) || text.startsWith(PLAIN);
     }
 
     /**
-     * Connects and asks who is there.
+     * Connects, logs in if a user is given, and requests the server's status.
      *
      * @param address {@code https://host:port}, {@code http://host:port} or {@code unix:///path}
-     * @throws Refusal if nobody answers, or not as etcd would
+     * @throws Refusal if the endpoint is unreachable or does not respond like etcd
      */
     public static EtcdConnection open(String address, ClientFiles files) {
         if (address.startsWith(UNIX)) {
@@ -186,7 +188,10 @@ public final class EtcdConnection implements AutoCloseable {
                 login);
     }
 
-    /** Kine, also as a part of k3s and k8s-dqlite, tells of no member: it has some of etcd's calls. */
+    /**
+     * Returns whether the server is kine (also embedded in k3s and k8s-dqlite), which implements only part of the etcd
+     * API and reports member ID 0.
+     */
     boolean isKine() {
         return status.getHeader().getMemberId() == 0;
     }
@@ -195,7 +200,7 @@ public final class EtcdConnection implements AutoCloseable {
         return name != null ? name : (isKine() ? "kine" : "etcd " + status.getVersion()) + " at " + address;
     }
 
-    /** The same, with another name in messages. */
+    /** Sets the name that messages use for this connection, and returns this connection. */
     public EtcdConnection named(String name) {
         this.name = name;
         return this;
@@ -209,7 +214,9 @@ public final class EtcdConnection implements AutoCloseable {
         return LeaseGrpc.newBlockingStub(authenticated()).withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS);
     }
 
-    /** As it was granted; asked once for each lease while it lives. 0 for one that is over, or never was. */
+    /**
+     * Returns the lease's granted TTL, or 0 if the lease has expired or never existed. Caches the TTL of live leases.
+     */
     long ttlSeconds(long lease) {
         Long known = ttlSeconds.get(lease);
         if (known != null) {
@@ -233,7 +240,7 @@ public final class EtcdConnection implements AutoCloseable {
         return patiently(() -> leases().leaseTimeToLive(request));
     }
 
-    /** The keys that a request is about. */
+    /** Returns a request builder for the keys in {@code range}. */
     static RangeRequest.Builder range(KeyRange range) {
         return RangeRequest.newBuilder()
                 .setKey(bytes(range.from()))
@@ -245,9 +252,9 @@ public final class EtcdConnection implements AutoCloseable {
     }
 
     /**
-     * Makes a call that may be made twice, again and again while nobody answers it.
+     * Runs an idempotent call, retrying for up to 30 seconds while the store is unavailable.
      *
-     * @throws Refusal why not, in the end
+     * @throws Refusal if the error is not transient or the retries time out
      */
     public <T> T patiently(Supplier<T> call) {
         long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(ABSENCE_SECONDS);

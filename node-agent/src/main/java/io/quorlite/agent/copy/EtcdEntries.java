@@ -14,12 +14,14 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keys as etcd's protocol lists them, as many at a time as are likely to have {@link #PAGE_BYTES}. Asks for no more than
- * kine knows how to answer.
+ * Reads keys with paginated etcd Range requests, sizing each page to about {@link #PAGE_BYTES}. Uses only request
+ * options that kine supports.
  */
 final class EtcdEntries implements Entries {
     private static final long PAGE_BYTES = 4 << 20;
-    /** As an API server asks for; what follows may be larger than what came before. */
+    /**
+     * The page size that kube-apiserver uses. The limit is needed because later values may be larger than earlier ones.
+     */
     private static final int PAGE_KEYS_MAX = 500;
 
     private final EtcdConnection etcd;
@@ -30,7 +32,7 @@ final class EtcdEntries implements Entries {
     private int limit = 50;
     private boolean more;
 
-    /** Of now. */
+    /** Opens a cursor at the store's current revision. */
     EtcdEntries(EtcdConnection etcd, KeyRange range) {
         this.etcd = etcd;
         this.range = range;
@@ -55,13 +57,17 @@ final class EtcdEntries implements Entries {
         return new Entry(found.getKey(), found.getValue(), lease, found.getModRevision());
     }
 
-    /** @return the store's revision when it answered */
+    /**
+     * Fetches the next page at {@code atRevision} (0 for the current revision).
+     *
+     * @return the store's revision in the response header
+     */
     private long fetch(long atRevision) {
         RangeResponse answer = etcd.patiently(() -> range(atRevision));
         more = answer.getMore();
         long bytes = 1;
         for (KeyValue found : answer.getKvsList()) {
-            if (!found.getKey().equals(last)) { // which old versions of kine repeat
+            if (!found.getKey().equals(last)) { // old versions of kine repeat the previous page's last key
                 page.add(found);
                 last = found.getKey();
             }
@@ -86,7 +92,7 @@ final class EtcdEntries implements Entries {
                 if (e.getStatus().getCode() != Status.Code.RESOURCE_EXHAUSTED || limit == 1) {
                     throw e;
                 }
-                limit = Math.max(1, limit / 8); // too much for one answer
+                limit = Math.max(1, limit / 8); // the page exceeded the response size limit
             }
         }
     }

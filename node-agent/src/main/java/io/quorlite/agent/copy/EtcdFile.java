@@ -20,8 +20,9 @@ import java.sql.Statement;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A snapshot file of etcd. It has all changes in the order in which they were made; what came of them is sorted in a
- * database without a name, which SQLite keeps on the disk, and the system removes however this process ends.
+ * A source that reads an etcd snapshot file. The file holds all changes in revision order, so they are replayed into a
+ * temporary SQLite database to get the final values in key order. That database is an unlinked file on disk, which the
+ * operating system removes however this process exits.
  */
 final class EtcdFile implements Source {
     private static final String WITHOUT_NAME = "jdbc:sqlite:";
@@ -29,7 +30,7 @@ final class EtcdFile implements Source {
     private final Path file;
     private final Bytes prefix;
     private final Connection sorted;
-    /** 0 before it was read. */
+    /** The snapshot's revision; 0 until the file has been read. */
     private long revision;
 
     EtcdFile(Path file, Bytes prefix) {
@@ -108,7 +109,11 @@ final class EtcdFile implements Source {
         return "etcd's snapshot " + file;
     }
 
-    /** @throws Refusal if the file is damaged, or there is no room to sort it */
+    /**
+     * Returns the keys in order. The first call reads and sorts the file.
+     *
+     * @throws Refusal if the file is corrupt, or there is not enough disk space to sort it
+     */
     @Override
     public Entries entries() {
         if (revision == 0) {
@@ -133,7 +138,7 @@ final class EtcdFile implements Source {
         }
     }
 
-    /** Time stands still in a file. */
+    /** Returns false: leases in a snapshot file never expire. */
     @Override
     public boolean hasEnded(long lease) {
         return false;
@@ -154,7 +159,7 @@ final class EtcdFile implements Source {
 
         Rows(Statement statement) throws SQLException {
             this.statement = statement;
-            // A key whose lease is gone stays for good, as with etcd.
+            // A key whose lease no longer exists becomes permanent, as in etcd.
             this.rows = statement.executeQuery("SELECT key, value, ifnull(id, 0), revision"
                     + " FROM kv LEFT JOIN lease ON id = attached ORDER BY key");
         }
@@ -175,7 +180,7 @@ final class EtcdFile implements Source {
             }
         }
 
-        /** SQLite's driver has null for an empty value. */
+        /** Wraps the bytes. The SQLite driver returns null for an empty blob. */
         private static ByteString bytes(byte @Nullable [] bytes) {
             return bytes == null ? ByteString.EMPTY : UnsafeByteOperations.unsafeWrap(bytes);
         }

@@ -34,7 +34,7 @@ public record EtcdLogin(String user, String password) {
         return new EtcdLogin(user.substring(0, colon), user.substring(colon + 1));
     }
 
-    /** Leaves the password out. */
+    /** Returns the user name, without the password. */
     @Override
     public String toString() {
         return user;

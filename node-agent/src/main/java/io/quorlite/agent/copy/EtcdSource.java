@@ -3,17 +3,19 @@ package io.quorlite.agent.copy;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 
-/** A live etcd, or a store that speaks as it does: this one, kine, k8s-dqlite. */
+/** A source that reads a running etcd or an etcd-compatible store such as Quorlite, kine or k8s-dqlite. */
 public final class EtcdSource implements Source {
-    /** Where kine has all keys that clients write. */
+    /** The prefix of all client-written keys in kine. */
     private static final Bytes SLASH = Bytes.utf8("/");
 
     private final EtcdConnection etcd;
     private final KeyRange range;
 
     /**
-     * @param etcd is closed with this
-     * @param prefix of the keys that are meant; empty for all
+     * Creates a source.
+     *
+     * @param etcd the connection, which is closed with this source
+     * @param prefix the prefix of the keys to read; empty for all keys
      */
     public EtcdSource(EtcdConnection etcd, Bytes prefix) {
         this.etcd = etcd;
@@ -35,7 +37,10 @@ public final class EtcdSource implements Source {
         return etcd.isKine() ? KineLeases.ttlSeconds(lease) : etcd.ttlSeconds(lease);
     }
 
-    /** Of kine nobody knows: its keys end one by one. */
+    /**
+     * Returns whether the lease has expired. Always true for kine, which expires keys individually and cannot be
+     * queried about a lease.
+     */
     @Override
     public boolean hasEnded(long lease) {
         return etcd.isKine() || etcd.hasEnded(lease);

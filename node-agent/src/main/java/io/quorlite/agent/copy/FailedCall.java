@@ -10,9 +10,9 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/** A call to an etcd that was not answered as it should be. */
+/** Classifies the gRPC error of a failed etcd call. */
 record FailedCall(String address, StatusRuntimeException error) {
-    /** Whether the same call may be answered a little later: nobody was there, or no leader. */
+    /** Returns whether the error is transient (server unreachable or no leader), so that a retry may succeed. */
     boolean isPassing() {
         return error.getStatus().getCode() == Status.Code.UNAVAILABLE && !isOfTls();
     }
@@ -22,7 +22,7 @@ record FailedCall(String address, StatusRuntimeException error) {
                 .anyMatch(SSLException.class::isInstance);
     }
 
-    /** What it means for who typed the command. */
+    /** Converts the error to a user-facing exception with an exit code and a hint. */
     Refusal refusal() {
         String words = words();
         if (words.equals("etcdserver: user name is empty") || words.startsWith("etcdserver: authentication failed")) {
@@ -57,12 +57,13 @@ record FailedCall(String address, StatusRuntimeException error) {
         Throwable cause = cause();
         String description = error.getStatus().getDescription();
         String words = cause != null && cause.getMessage() != null
-                ? cause.getMessage().replaceFirst("^finishConnect.*: ", "") // a call of the system, with its number
+                // strip the system call's name and error number
+                ? cause.getMessage().replaceFirst("^finishConnect.*: ", "")
                 : description == null ? error.getStatus().getCode().name().toLowerCase(Locale.ROOT) : description;
         return words.lines().findFirst().orElse("");
     }
 
-    /** The innermost one. */
+    /** Returns the root cause, or null if the error has no cause. */
     private @Nullable Throwable cause() {
         Throwable cause = error.getCause();
         while (cause != null && cause.getCause() != null) {

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 import org.sqlite.SQLiteConfig;
 
 /**
- * The SQLite file of kine, which k3s calls {@code state.db}: its table has a row for each write, and the newest row of a
- * name says what is there. It may be in use.
+ * A source that reads kine's SQLite file ({@code state.db} in k3s). The table has one row per write, and the newest row
+ * for a name holds that key's current state. Kine may be using the file while it is read.
  */
 final class KineFile implements Source {
     private static final int BUSY_MILLIS = 10_000;
@@ -32,7 +32,7 @@ final class KineFile implements Source {
         this.prefix = UnsafeByteOperations.unsafeWrap(prefix.unsafeArray());
     }
 
-    /** Whether a SQLite file has kine's table. */
+    /** Returns whether the SQLite file contains kine's table. */
     static boolean isOne(Path file) {
         try (Connection connection = connect(file, isInUse(file));
                 Statement statement = connection.createStatement();
@@ -44,15 +44,18 @@ final class KineFile implements Source {
         }
     }
 
-    /** What a program writes that has the file open; one that closes it folds that in, and removes it. */
+    /**
+     * Returns whether the {@code -wal} file exists. SQLite checkpoints and deletes that file when the last connection
+     * closes.
+     */
     private static boolean isInUse(Path file) {
         return Files.exists(file.resolveSibling(file.getFileName() + "-wal"));
     }
 
     /**
-     * For reading alone: it writes neither to the file nor to its log, and does not fold the one into the other. Of a file
-     * for a WAL that nobody uses SQLite is told that it does not change; else it would leave files beside it. Without a WAL nobody
-     * knows, and programs wait until it is read.
+     * Opens the file read-only, without writing to it or to its WAL and without checkpointing. A WAL-mode file that is
+     * not in use is opened as immutable, because SQLite would otherwise leave {@code -wal} and {@code -shm} files
+     * behind. In other journal modes use cannot be detected, so the read takes a lock and writers wait for it.
      */
     private static Connection connect(Path file, boolean inUse) throws SQLException, IOException {
         boolean changes = inUse || !DatabaseFiles.isForWal(file);
@@ -92,7 +95,10 @@ final class KineFile implements Source {
         return KineLeases.ttlSeconds(lease);
     }
 
-    /** Nobody knows: a kine that has the file open ends keys one by one. */
+    /**
+     * Returns true, because expiry cannot be ruled out: a kine process that has the file open expires keys
+     * individually.
+     */
     @Override
     public boolean hasEnded(long lease) {
         return true;
@@ -101,7 +107,7 @@ final class KineFile implements Source {
     @Override
     public void close() {}
 
-    /** Reads in one transaction, which sees one state whatever is written meanwhile. */
+    /** A cursor that reads in one transaction, so that it sees a consistent state despite concurrent writes. */
     private final class Rows implements Entries {
         private final Connection connection;
         private final PreparedStatement read;
@@ -117,8 +123,7 @@ final class KineFile implements Source {
                 this.revision = newestRevision(connection);
                 this.read = connection.prepareStatement(
                         "SELECT CAST(name AS BLOB), value, lease FROM kine WHERE id = ? AND deleted = 0");
-                // By the index of names, which has the ids: nothing is sorted, and no value is read for a row that is
-                // old.
+                // The index on name covers the IDs, so this query needs no sort and reads no values of superseded rows.
                 PreparedStatement names = connection.prepareStatement(
                         "SELECT max(id) FROM kine WHERE name >= CAST(? AS TEXT) GROUP BY name ORDER BY name");
                 names.setBytes(1, prefix.toByteArray());
@@ -170,7 +175,7 @@ final class KineFile implements Source {
             }
         }
 
-        /** Null for a key that is deleted. */
+        /** Reads the row with the given ID. Returns null if the row marks a deletion. */
         private @Nullable Entry read(long id) throws SQLException {
             read.setLong(1, id);
             try (ResultSet row = read.executeQuery()) {

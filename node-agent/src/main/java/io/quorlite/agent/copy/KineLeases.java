@@ -3,8 +3,8 @@ package io.quorlite.agent.copy;
 import com.google.protobuf.ByteString;
 
 /**
- * Leases for keys of kine, which notes of each key how many seconds it was to live, and knows no leases. Keys that live
- * equally long share some, so that not all of them end in one revision. Stateless.
+ * Synthesizes lease IDs for kine's keys. Kine has no leases and stores only a TTL per key. Keys with the same TTL are
+ * spread over 64 leases, so that they do not all expire in one revision. Stateless.
  */
 final class KineLeases {
     private static final int GROUPS = 64;

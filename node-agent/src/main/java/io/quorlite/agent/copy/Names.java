@@ -3,7 +3,7 @@ package io.quorlite.agent.copy;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Counts keys of one kind, and remembers the first by name. For one thread. */
+/** A count of keys together with the names of the first ten, for messages. Not thread-safe. */
 public final class Names {
     private static final int NAMES_MAX = 10;
 

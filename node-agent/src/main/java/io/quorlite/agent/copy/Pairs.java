@@ -2,7 +2,10 @@ package io.quorlite.agent.copy;
 
 import org.jspecify.annotations.Nullable;
 
-/** Goes through two stores at once, key by key: what each has under it, null for nothing. For one thread. */
+/**
+ * A merge join of source and target in key order. For each key it yields both stores' entries, with null for a store
+ * that lacks the key. Not thread-safe.
+ */
 final class Pairs {
     private final Entries source;
     private final Entries target;
@@ -18,7 +21,11 @@ final class Pairs {
         this.nextTarget = target.next();
     }
 
-    /** @return false where both are at their end */
+    /**
+     * Advances to the next key.
+     *
+     * @return false if both stores are exhausted
+     */
     boolean next() {
         int order = order(nextSource, nextTarget);
         here = order <= 0 ? nextSource : null;

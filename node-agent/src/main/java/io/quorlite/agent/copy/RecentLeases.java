@@ -3,7 +3,7 @@ package io.quorlite.agent.copy;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** A number for each of the leases that were looked at last. For one thread. */
+/** An LRU cache from lease ID to a number, such as a TTL or a grant time. Not thread-safe. */
 final class RecentLeases extends LinkedHashMap<Long, Long> {
     private static final long serialVersionUID = 1;
     private static final int LEASES_MAX = 50_000;

@@ -1,17 +1,17 @@
 package io.quorlite.agent.copy;
 
-/** Where keys come from. What is in it is never changed. For one thread. */
+/** A store or file that keys are copied from. A source is never modified. Not thread-safe. */
 public interface Source extends AutoCloseable {
-    /** What it is and where, for a person. */
+    /** Returns the source's type and location, for messages. */
     String name();
 
-    /** The keys as they are now. */
+    /** Opens a cursor over the source's current keys. */
     Entries entries();
 
-    /** How long a lease of these keys was to live when it was granted; 0 or less where it is over. */
+    /** Returns the lease's granted TTL, or 0 or less if the lease has expired. */
     long ttlSeconds(long lease);
 
-    /** Whether a key that is gone may have ended with this lease. */
+    /** Returns whether the lease may have expired, which would explain a missing key. */
     boolean hasEnded(long lease);
 
     @Override

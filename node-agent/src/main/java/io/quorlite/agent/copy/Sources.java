@@ -11,7 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 
-/** Finds out what somebody names as a source: a file by what is in it, whatever it is called. Stateless. */
+/** Opens the source that the user names. A file's type is detected from its content, not its name. Stateless. */
 public final class Sources {
     private static final byte[] SQLITE = "SQLite format 3\0".getBytes(StandardCharsets.US_ASCII);
 
@@ -21,9 +21,11 @@ public final class Sources {
     private Sources() {}
 
     /**
-     * @param from an address or a file
-     * @param prefix of the keys that are meant; empty for all
-     * @throws Refusal if it is nothing that keys can be taken from
+     * Opens a source.
+     *
+     * @param from an endpoint URL or a file path
+     * @param prefix the prefix of the keys to read; empty for all keys
+     * @throws Refusal if {@code from} is not a supported source
      */
     public static Source open(String from, Bytes prefix, ClientFiles files) throws IOException {
         if (EtcdConnection.isAddress(from)) {

@@ -24,25 +24,29 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where keys go: this store, or an etcd, where there were none when the copy began. Until it is finished a key of the copy's
- * own is there, which each of its transactions writes as well. So a copy that was interrupted is recognised and gone on
- * with, what it wrote is told from what others did, and of two copies at a time one ends. For one thread.
+ * The Quorlite or etcd cluster that keys are copied to. The target range must be empty when the copy begins.
+ *
+ * <p>Until the copy finishes, the target holds a marker key that each of the copy's transactions also writes. The
+ * marker lets an interrupted copy be detected and resumed, distinguishes the copy's writes from other clients' writes,
+ * and makes one of two concurrent copies fail. Not thread-safe.
  */
 public final class Target implements AutoCloseable {
-    /** What the copy's own key begins with; the rest says which keys are copied. */
+    /** The prefix of the marker key. The rest of the marker key is the prefix of the keys being copied. */
     static final ByteString MARK = ByteString.copyFromUtf8("quorlite/copying");
 
-    /** etcd's defaults, and this store's: operations of a transaction, and the bytes of a request. */
+    /** The default limits of both etcd and Quorlite: operations per transaction, and (below) bytes per request. */
     private static final int OPERATIONS_MAX = 128;
 
     private static final int BYTES_MAX = 1_572_864;
-    /** Of these what a transaction has at most beside an entry and the names of the copy's own key. */
+    /**
+     * The maximum encoding overhead of a transaction, in addition to one entry and two occurrences of the marker key.
+     */
     private static final int FRAME_BYTES = 128;
 
-    /** More are not sent at once, unless one key has them. */
+    /** The maximum size of a batch. Only a batch with a single entry may be larger. */
     private static final int BATCH_BYTES = 512 << 10;
 
-    /** What waits for longer is sent: its lease was granted already, and may be a short one. */
+    /** The age at which a pending batch is sent. Its leases are already granted and may have short TTLs. */
     private static final long BATCH_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final EtcdConnection etcd;
@@ -52,13 +56,16 @@ public final class Target implements AutoCloseable {
     private TxnRequest.Builder batch = TxnRequest.newBuilder();
     private int batchBytes;
     private long batchBegunNanos;
-    /** Drawn by lot: what another copy wrote is not to be taken for this one's. */
+    /** A random ID of this run, so that another copy's marker value is not mistaken for this copy's. */
     private final String run = HexFormat.of().toHexDigits((short) new SecureRandom().nextInt());
 
     private long markRevision;
     private long written;
 
-    /** The copy wrote every key whose revision is not higher. The copy's own key stores this number, so that it survives a compaction. */
+    /**
+     * The revision up to which all keys were written by the copy. The marker key stores this number, so that it
+     * survives a compaction.
+     */
     private long ownThrough;
 
     private boolean followsFinishedCopy;
@@ -76,16 +83,16 @@ public final class Target implements AutoCloseable {
     }
 
     /**
-     * One that must have no keys at all.
+     * Creates a target that must contain no keys at all.
      *
-     * @param etcd is closed with this
-     * @param prefix of the keys that are copied
+     * @param etcd the connection, which is closed with the target
+     * @param prefix the prefix of the keys to copy
      */
     public static Target empty(EtcdConnection etcd, Bytes prefix) {
         return new Target(etcd, KeyRange.all(), prefix);
     }
 
-    /** One that may have other keys, and keeps them. */
+    /** Creates a target that must contain no keys with {@code prefix}. Keys outside the prefix are preserved. */
     public static Target without(EtcdConnection etcd, Bytes prefix) {
         return new Target(etcd, KeyRange.prefix(prefix), prefix);
     }
@@ -94,14 +101,16 @@ public final class Target implements AutoCloseable {
         return etcd.name();
     }
 
-    /** Whether a copy to here was begun and not finished; looks, and changes nothing. */
+    /** Returns whether the target holds an unfinished copy. Changes nothing. */
     public boolean isBegun() {
         return mark() != null;
     }
 
     /**
-     * @param otherwise what to do if not
-     * @throws Refusal if there are keys
+     * Checks that the target range contains no keys.
+     *
+     * @param otherwise the hint for the error message
+     * @throws Refusal if the range contains keys
      */
     public void requireEmpty(String otherwise) {
         RangeResponse some = etcd.patiently(
@@ -138,7 +147,7 @@ public final class Target implements AutoCloseable {
                 otherwise);
     }
 
-    /** Takes the empty store for this copy, or goes on with one that was interrupted. */
+    /** Claims the empty target by writing the marker key, or resumes an interrupted copy. */
     void begin() {
         KeyValue mark = mark();
         if (mark == null) {
@@ -185,7 +194,7 @@ public final class Target implements AutoCloseable {
         send();
     }
 
-    /** All keys but the copy's own. */
+    /** Opens a cursor over the keys in the target range, excluding the marker key. */
     Entries entries() {
         Entries all = new EtcdEntries(etcd, range);
         return new Entries() {
@@ -208,9 +217,9 @@ public final class Target implements AutoCloseable {
     }
 
     /**
-     * Returns whether this copy wrote the entry, which is so if the copy's own key was written in the same revision.
+     * Returns whether this copy wrote the entry, which is the case if the marker key was written in the same revision.
      *
-     * @throws Refusal if a compaction has removed the evidence
+     * @throws Refusal if that revision has been compacted
      */
     boolean wrote(Entry entry) {
         if (entry.revision() <= ownThrough || entry.revision() == markRevision) {
@@ -247,12 +256,15 @@ public final class Target implements AutoCloseable {
         return etcd.hasEnded(lease);
     }
 
-    /** The largest key with its value that can be written here. */
+    /** Returns the maximum combined size of a key and its value that this target accepts. */
     int entryBytesMax() {
         return BYTES_MAX - FRAME_BYTES - 2 * markKey.size();
     }
 
-    /** A lease with the id that it has in the source, for keys to come; one that is there already will do. */
+    /**
+     * Grants a lease with the same ID as in the source, before its keys are written. An existing lease with that ID is
+     * accepted.
+     */
     void grant(long lease, long seconds) {
         Long nanos = grantedNanos.get(lease);
         if (nanos != null && System.nanoTime() - nanos < TimeUnit.SECONDS.toNanos(seconds) / 2) {
@@ -295,14 +307,17 @@ public final class Target implements AutoCloseable {
         batchBytes += bytes;
     }
 
-    /** Sends what has waited for long. To be called also where keys are alike, as a thousand of them may be in a row. */
+    /**
+     * Sends the pending batch if it is older than one second. Call this for unchanged keys too, because a long run of
+     * them would otherwise delay the batch.
+     */
     void flushOld() {
         if (batch.getSuccessCount() > 0 && System.nanoTime() - batchBegunNanos > BATCH_NANOS) {
             flush();
         }
     }
 
-    /** Sends what waits; returns when it is durable. */
+    /** Sends the pending batch and waits until it is durable. */
     void flush() {
         if (batch.getSuccessCount() > 0) {
             send();
@@ -318,7 +333,7 @@ public final class Target implements AutoCloseable {
         committed(commit(transaction, written));
     }
 
-    /** Takes the copy's own key away: from now on the store is like any other. */
+    /** Flushes and deletes the marker key, which completes the copy. Returns the target's revision. */
     long finish() {
         flush();
         return commit(
@@ -332,8 +347,10 @@ public final class Target implements AutoCloseable {
     }
 
     /**
-     * @param number what the copy's own key says after it; -1 for a transaction that deletes it
-     * @return the revision that it made
+     * Commits a transaction, with retries.
+     *
+     * @param number the sequence number that the transaction stores in the marker key; -1 if it deletes the marker key
+     * @return the transaction's revision
      */
     private long commit(TxnRequest transaction, long number) {
         return etcd.patiently(() -> {
@@ -341,7 +358,7 @@ public final class Target implements AutoCloseable {
             if (answer.getSucceeded()) {
                 return answer.getHeader().getRevision();
             }
-            KeyValue mark = mark(); // the answer to an attempt before may have been lost
+            KeyValue mark = mark(); // an earlier attempt may have committed although its response was lost
             if (mark == null ? number == -1 : mark.getValue().equals(text(number))) {
                 return mark == null ? answer.getHeader().getRevision() : mark.getModRevision();
             }

@@ -6,11 +6,11 @@ import io.quorlite.agent.refusal.Refusal;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Of a source's keys those that are to be copied. */
+/** A filter that passes only those keys of a source that should be copied. */
 final class WantedEntries implements Entries {
     /**
-     * Where Kubernetes' API servers and kine note to which revision they had the store compacted: of that store, and no
-     * good in another.
+     * The keys in which kube-apiserver and kine record the last compaction revision. That revision is meaningless in
+     * another store.
      */
     private static final Set<ByteString> COMPACTIONS =
             Set.of(ByteString.copyFromUtf8("compact_rev_key"), ByteString.copyFromUtf8("compact_rev_key_apiserver"));

@@ -1,7 +1,7 @@
 /**
- * All keys of one store into another that speaks etcd's protocol: {@link io.quorlite.agent.copy.Copier} reads a
- * {@link io.quorlite.agent.copy.Source}, which is an etcd, one of those that speak as it does, or a file, and writes to a
- * {@link io.quorlite.agent.copy.Target}.
+ * Key migration for import and export. {@link io.quorlite.agent.copy.Copier} reads all keys from a
+ * {@link io.quorlite.agent.copy.Source} (etcd, an etcd-compatible store or a file) and writes them to a
+ * {@link io.quorlite.agent.copy.Target} that implements the etcd API.
  */
 @NullMarked
 package io.quorlite.agent.copy;

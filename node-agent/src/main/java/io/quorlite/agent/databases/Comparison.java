@@ -10,7 +10,7 @@ import java.sql.Statement;
 import java.util.Objects;
 import java.util.stream.Collectors;
 
-/** Whether a table of the database is the file's, value by value. */
+/** Verifies, value by value, that a table in the target database equals the table in the source file. */
 final class Comparison {
     private static final int FETCH_ROWS = 2_000;
     private static final int TOLD_ROWS = 10_000;
@@ -25,7 +25,11 @@ final class Comparison {
         this.progress = progress;
     }
 
-    /** @throws Refusal with the first row that differs */
+    /**
+     * Compares one table.
+     *
+     * @throws Refusal if the tables differ, naming the first differing row
+     */
     void compare(SourceTable table) throws SQLException {
         long count = 0;
         try (Statement ours = source.connection().createStatement();
@@ -55,7 +59,10 @@ final class Comparison {
         progress.compared(table.name(), count - 1);
     }
 
-    /** What is no UTF-8 becomes something else on its way, and then looks the same. */
+    /**
+     * Returns a query for the total byte length of each column. Invalid UTF-8 is altered by decoding, so the row
+     * comparison alone would not detect it.
+     */
     private static String lengthOf(SourceTable table) {
         return "SELECT "
                 + table.columns().stream()

@@ -16,19 +16,24 @@ import org.sqlite.SQLiteConnection;
 import org.sqlite.SQLiteErrorCode;
 
 /**
- * Opens a SQLite file that programs may write to, so that it stays the same for its reader and they do not wait. One with a WAL gives
- * each reader that by itself. Any other is copied first: a reader would keep the writers out for as long as it reads.
+ * Opens a stable view of a SQLite file that other applications may be writing to, without blocking them for the whole
+ * import. A file with a WAL gives each reader such a view. Any other file is copied first, because a reader would lock
+ * out writers for as long as it reads.
  */
 final class FileReader {
     private static final int BUSY_MILLIS = 10_000;
     private static final int BUSY_PAUSE_MILLIS = 100;
 
-    /** A database without a name, which SQLite keeps on the disk, and which is gone with its connection. */
+    /** The URL of a temporary SQLite database, which is stored on disk and deleted when its connection closes. */
     private static final String WITHOUT_NAME = "jdbc:sqlite:";
 
     private FileReader() {}
 
-    /** @param room whether so many bytes may be taken where SQLite has its temporary files */
+    /**
+     * Opens the file, or a temporary copy of it.
+     *
+     * @param room tests whether SQLite's temporary directory has space for the given number of bytes
+     */
     static Connection connect(Path file, LongPredicate room) throws SQLException, IOException {
         if (!hasWal(file)) {
             requireRoom(file, room);
@@ -36,7 +41,7 @@ final class FileReader {
             if (!hasWal(file)) {
                 return copy;
             }
-            copy.close(); // a program has begun to write to it meanwhile
+            copy.close(); // an application started writing to the file during the copy
         }
         return reader(uri(file, "mode=ro"));
     }
@@ -48,7 +53,7 @@ final class FileReader {
         return config.createConnection("jdbc:sqlite:" + uri);
     }
 
-    /** It is there for as long as a program has the file open, unless that uses no WAL. */
+    /** Returns whether the {@code -wal} file exists, as it does while an application has a WAL-mode database open. */
     private static boolean hasWal(Path file) {
         return Files.exists(file.resolveSibling(file.getFileName() + "-wal"));
     }
@@ -66,8 +71,7 @@ final class FileReader {
     }
 
     private static Connection copied(Path file) throws SQLException, IOException {
-        // Of one for a WAL that nobody has open SQLite is told that it does not change; else it would leave files
-        // beside it.
+        // Open an unused WAL-mode file as immutable; otherwise SQLite would leave -wal and -shm files behind.
         String source = uri(file, DatabaseFiles.isForWal(file) ? "immutable=1" : "mode=ro");
         long pages;
         try (Connection original = reader(source)) {
@@ -84,7 +88,7 @@ final class FileReader {
                             BUSY_PAUSE_MILLIS,
                             BUSY_MILLIS / BUSY_PAUSE_MILLIS,
                             /* pagesPerStep= */ -1);
-            // The driver tells of a file that it cannot open, and of nothing that fails later: then the copy is empty.
+            // The driver reports a failure to open the file but not later failures, which leave the copy empty.
             if (code != SQLiteErrorCode.SQLITE_OK.code || pages > 0 && pages(copy) == 0) {
                 throw new SQLException(
                         "it could not be copied; does a program write to it all the time, or is the disk full?");
@@ -105,7 +109,7 @@ final class FileReader {
         }
     }
 
-    /** A path may contain characters that mean something to SQLite or its driver. */
+    /** Returns a file URI, because a plain path may contain characters that are special to SQLite or its driver. */
     private static String uri(Path file, String option) {
         return "file:" + file.toAbsolutePath().toUri().getRawPath() + "?" + option;
     }

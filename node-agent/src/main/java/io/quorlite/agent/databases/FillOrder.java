@@ -7,10 +7,10 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * In which order tables are filled that have rows of their own, so that each row finds those that it refers to. Pure.
+ * The order in which to fill tables so that foreign keys are satisfied. Excludes external-content index tables. Pure.
  *
- * @param oneByOne each behind those that it refers to
- * @param together tables that refer to themselves or to each other, and those that refer to them
+ * @param oneByOne tables in dependency order, each after the tables that it references
+ * @param together tables in a reference cycle (including self-references), and the tables that depend on them
  */
 record FillOrder(List<SourceTable> oneByOne, List<SourceTable> together) {
     static FillOrder of(List<SourceTable> tables) {

@@ -5,13 +5,13 @@ import java.sql.SQLException;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Rows as values of SQLite's storage classes, whatever driver they come from. */
+/** Helpers for rows as arrays of values in SQLite's storage classes, independent of the JDBC driver. */
 final class Rows {
     private static final int VALUE_BYTES = 9;
 
     private Rows() {}
 
-    /** The row that a result is at. */
+    /** Reads the current row of a result set. */
     static @Nullable Object[] read(ResultSet rows) throws SQLException {
         @Nullable Object[] row = new Object[rows.getMetaData().getColumnCount()];
         for (int i = 0; i < row.length; i++) {
@@ -28,7 +28,7 @@ final class Rows {
         return longer;
     }
 
-    /** About what it takes in a message. */
+    /** Returns the row's approximate size in a request, in bytes. */
     static long bytes(@Nullable Object[] row) {
         long bytes = 0;
         for (Object value : row) {
@@ -36,7 +36,7 @@ final class Rows {
             if (value instanceof byte[] blob) {
                 bytes += blob.length;
             } else if (value instanceof String text) {
-                bytes += 3L * text.length() / 2; // most are ASCII
+                bytes += 3L * text.length() / 2; // estimate: most characters are ASCII
             }
         }
         return bytes;

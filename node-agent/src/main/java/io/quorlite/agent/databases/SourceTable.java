@@ -7,15 +7,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A table of a SQLite file.
+ * A table in the source SQLite file.
  *
- * @param sql that made it
- * @param columns that are written; those that SQLite computes are not among them
- * @param rowid what the number of a row is called that no column has; null where there is none, or a column has it
- * @param key columns that tell rows apart, in whose order they are read
- * @param references tables that its rows refer to
- * @param virtual whether a module has its rows
- * @param index whether it is made of the rows of another table, and has none of its own
+ * @param sql the table's CREATE statement
+ * @param columns the writable columns; generated columns are excluded
+ * @param rowid the name under which the implicit rowid is accessible; null if the table has no rowid or a column is its
+ *     alias
+ * @param key the columns that identify a row and define the read order
+ * @param references the tables that this table's foreign keys reference
+ * @param virtual whether this is a virtual table
+ * @param index whether this is an external-content table, which indexes another table and stores no rows
  */
 record SourceTable(
         String name,
@@ -26,14 +27,14 @@ record SourceTable(
         List<String> references,
         boolean virtual,
         boolean index) {
-    /** What is read and written of a row, in this order. */
+    /** Returns the columns to read and write, in order, starting with the implicit rowid if there is one. */
     List<String> values() {
         return rowid == null
                 ? columns
                 : Stream.concat(Stream.of(rowid), columns.stream()).toList();
     }
 
-    /** All rows, in an order that does not depend on where they are stored. */
+    /** Returns a query for all rows, in an order that does not depend on physical storage. */
     String select() {
         String order = key.stream().map(this::quoted).collect(Collectors.joining(", "));
         return "SELECT " + list() + " FROM " + Names.quoted(name) + " ORDER BY " + order;
@@ -43,12 +44,15 @@ record SourceTable(
         return values().stream().map(this::quoted).collect(Collectors.joining(", "));
     }
 
-    /** A rowid's name is none of a column's, and in quotes it might be taken for a text. */
+    /**
+     * Quotes a column name. The implicit rowid stays unquoted, because SQLite might read a quoted name that is not a
+     * column as a string literal.
+     */
     private String quoted(String value) {
         return value.equals(rowid) ? value : Names.quoted(value);
     }
 
-    /** Begins what writes rows. */
+    /** Returns the start of an INSERT statement, up to and including the column list. */
     String insert() {
         return "INSERT INTO " + Names.quoted(name) + " (" + list() + ") ";
     }

@@ -23,20 +23,29 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A SQLite file that is read, as it was when it was opened, also where programs write to it. Nothing is written to it. */
+/** A read-only view of a SQLite file as of the time it was opened, even if other applications write to the file. */
 public final class SqliteFile implements AutoCloseable {
     private static final List<String> ROWIDS = List.of("rowid", "_rowid_", "oid");
 
-    /** In a file that was saved from one of the cluster's, as SQLite's {@code .recover} does: how far that was. */
+    /**
+     * Quorlite's internal table with the log position. It appears in files recovered from a cluster database, for
+     * example with SQLite's {@code .recover}.
+     */
     private static final String CLUSTERS_OWN = "_quorlite";
 
-    /** Of virtual tables for search: whose rows they index. Empty for nobody's. */
+    /**
+     * Matches the {@code content=} option of a full-text search table, which names the indexed table. An empty name
+     * means a contentless table.
+     */
     private static final Pattern CONTENT = Pattern.compile(",\\s*content\\s*=\\s*(?:'([^']*)'|\"([^\"]*)\"|(\\w+))");
 
     private final Path file;
     private final Connection connection;
 
-    /** What made something that is no table, in the order in which it has to be made again. */
+    /**
+     * The file's tables, and the CREATE statements of its indexes, views and triggers in the order in which they must
+     * run.
+     */
     record Schema(List<SourceTable> tables, List<String> others) {}
 
     private SqliteFile(Path file, Connection connection) {
@@ -45,8 +54,10 @@ public final class SqliteFile implements AutoCloseable {
     }
 
     /**
-     * @param room whether so many bytes may be taken where SQLite has its temporary files
-     * @throws Refusal if it is none, or damaged, or has rows that refer to nothing
+     * Opens and checks a file.
+     *
+     * @param room tests whether SQLite's temporary directory has space for the given number of bytes
+     * @throws Refusal if the file is missing, is not a SQLite database, is corrupt, or violates its foreign keys
      */
     public static SqliteFile open(Path file, LongPredicate room) {
         if (!Files.isRegularFile(file)) {
@@ -94,7 +105,7 @@ public final class SqliteFile implements AutoCloseable {
         }
     }
 
-    /** The first value of the first row. */
+    /** Runs a query and returns the first column of the first row, or null if there is no row. */
     @Nullable String text(String sql) throws SQLException {
         try (Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery(sql)) {
@@ -136,7 +147,7 @@ public final class SqliteFile implements AutoCloseable {
                         + " ORDER BY type = 'view', type = 'trigger', rowid",
                 row -> new String[] {row.getString(1), row.getString(2), row.getString(3), row.getString(4)})) {
             if (parts.contains(each[2])) {
-                continue; // a module makes it
+                continue; // a shadow table, which the virtual table's module creates
             }
             if (each[0].equals("table")) {
                 tables.add(table(each[1], each[3]));
@@ -147,7 +158,11 @@ public final class SqliteFile implements AutoCloseable {
         return new Schema(tables, others);
     }
 
-    /** @param key its place in the primary key, from 1; 0 for none */
+    /**
+     * A column of a table.
+     *
+     * @param key the column's 1-based position in the primary key; 0 if it is not part of the key
+     */
     private record Column(String name, String type, int key, boolean written) {}
 
     private SourceTable table(String name, String sql) throws SQLException {
@@ -190,7 +205,11 @@ public final class SqliteFile implements AutoCloseable {
         return names.findFirst().orElse(null);
     }
 
-    /** Whether it has no rows of its own, but those of another table, from which it can be made again. */
+    /**
+     * Returns whether the virtual table is an external-content index, which can be rebuilt from another table.
+     *
+     * @throws Refusal if the table is contentless and so cannot be copied
+     */
     private static boolean isIndex(String name, String sql) {
         Matcher content = CONTENT.matcher(sql);
         if (!content.find()) {
@@ -215,7 +234,7 @@ public final class SqliteFile implements AutoCloseable {
         try {
             connection.close();
         } catch (SQLException e) {
-            // it was read alone
+            // ignored: nothing was written
         }
     }
 }

@@ -14,11 +14,12 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The database that is filled. Nobody else writes to it, so what gets lost on the way is done again: where it had been done after all,
- * the database says so. For one thread.
+ * The database being imported into. Statements are retried after connection errors and rollbacks. Since no other client
+ * writes to the database, a retry can tell from its error that an attempt with an unknown outcome had committed. Not
+ * thread-safe.
  */
 final class Target implements AutoCloseable {
-    /** How long there may be no leader. */
+    /** How long statements are retried, for example while the cluster has no leader. */
     private static final long PATIENCE_SECONDS = 60;
 
     private static final long PAUSE_MILLIS = 200;
@@ -31,17 +32,19 @@ final class Target implements AutoCloseable {
         this.database = database;
     }
 
-    /** Something that is done whole or not at all. */
+    /** An atomic operation on the database. */
     private interface Step {
         void run(Connection connection) throws SQLException;
     }
 
-    /** Runs what may be done twice, or makes something that is there once. */
+    /**
+     * Runs a statement that is idempotent, or that creates an object and so fails with "already exists" if repeated.
+     */
     void make(String sql) throws SQLException {
         run(sql, "already exists");
     }
 
-    /** The same for what takes away the tables that it is made of. */
+    /** Runs a script that drops its own source tables, and so fails with "no such table" if repeated. */
     void makeOf(String sql) throws SQLException {
         run(sql, "no such table");
     }
@@ -56,7 +59,10 @@ final class Target implements AutoCloseable {
                 failure -> String.valueOf(failure.getMessage()).contains(done));
     }
 
-    /** Each row has a key that no other one has. */
+    /**
+     * Inserts a batch of rows. Each row must have a unique key, so that a repeated insert fails with a constraint
+     * violation.
+     */
     void insert(String sql, List<@Nullable Object[]> rows) throws SQLException {
         repeat(
                 target -> {
@@ -77,7 +83,11 @@ final class Target implements AutoCloseable {
         boolean isSeenIn(SQLException failure);
     }
 
-    /** @param done what fails where the same was done before */
+    /**
+     * Runs a step with retries.
+     *
+     * @param done recognizes the error that the step raises if an earlier attempt has already committed
+     */
     private void repeat(Step step, Sign done) throws SQLException {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
         boolean doubtful = false;
@@ -120,7 +130,7 @@ final class Target implements AutoCloseable {
         return open;
     }
 
-    /** The first value of the first row. */
+    /** Runs a query and returns the first column of the first row, or null if there is no row. */
     @Nullable String text(String sql) throws SQLException {
         try (Statement statement = connection().createStatement();
                 ResultSet row = statement.executeQuery(sql)) {

@@ -18,19 +18,19 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes an empty database the same as a SQLite file: tables with their rows, then what needs them. Tables whose rows refer to each other
- * are filled at once, from others that are there meanwhile. For one thread.
+ * Copies a SQLite file into an empty database: first the tables and their rows, then indexes, views and triggers.
+ * Tables with cyclic foreign keys are filled together from temporary staging tables. Not thread-safe.
  */
 public final class Transfer implements AutoCloseable {
-    /** Of one transaction, which has to fit in an entry of the log. */
+    /** The maximum number of rows per transaction, which must fit in one Raft log entry. */
     private static final int BATCH_ROWS = 5_000;
 
     private static final int BATCH_BYTES = 1 << 20;
 
-    /** What a transaction has room for, less than that of what is around it. */
+    /** The maximum row size: the size limit of a transaction, minus a margin for overhead. */
     private static final int ROW_BYTES_MAX = 8_000_000;
 
-    /** Is told how far it is. */
+    /** A callback that receives the number of rows copied or compared so far. */
     public interface Progress {
         void copied(String table, long rows);
 
@@ -53,7 +53,7 @@ public final class Transfer implements AutoCloseable {
         }
     }
 
-    /** Rows of each table, by name. */
+    /** Returns the row count of each source table, by table name. */
     public Map<String, Long> contents() {
         try {
             Map<String, Long> rows = new LinkedHashMap<>();
@@ -68,7 +68,11 @@ public final class Transfer implements AutoCloseable {
         }
     }
 
-    /** @throws Refusal if the database has something already */
+    /**
+     * Checks that the target database is empty.
+     *
+     * @throws Refusal if it contains any schema object
+     */
     public void requireEmpty() {
         try {
             String table = target.text("SELECT name FROM sqlite_schema LIMIT 1");
@@ -84,7 +88,7 @@ public final class Transfer implements AutoCloseable {
         }
     }
 
-    /** Copies all there is. */
+    /** Copies the schema, the rows, the AUTOINCREMENT counters, {@code user_version} and {@code application_id}. */
     public void copy() {
         try {
             FillOrder order = FillOrder.of(schema.tables());
@@ -119,7 +123,11 @@ public final class Transfer implements AutoCloseable {
         }
     }
 
-    /** @param numbered whether a row's number goes before its values */
+    /**
+     * Copies a table's rows in batches.
+     *
+     * @param numbered whether to prepend a sequence number to each row's values
+     */
     private void fill(SourceTable table, String insert, boolean numbered) throws SQLException {
         List<@Nullable Object[]> batch = new ArrayList<>();
         long bytes = 0;
@@ -157,7 +165,10 @@ public final class Transfer implements AutoCloseable {
         }
     }
 
-    /** Rows that refer to each other have no order in which each finds the one that it refers to: so they come at once. */
+    /**
+     * Fills tables with cyclic foreign keys. No insertion order may satisfy those keys, so the rows are staged and then
+     * inserted together with deferred checks.
+     */
     private void fillTogether(List<SourceTable> tables) throws SQLException {
         StringBuilder all = new StringBuilder("PRAGMA defer_foreign_keys = ON;");
         for (SourceTable table : tables) {
@@ -181,7 +192,7 @@ public final class Transfer implements AutoCloseable {
         }
     }
 
-    /** How far tables have counted that never give a number again. */
+    /** Copies the AUTOINCREMENT counters in {@code sqlite_sequence}. */
     private void sequences() throws SQLException {
         if (source.text("SELECT name FROM sqlite_schema WHERE name = 'sqlite_sequence'") == null) {
             return;
@@ -196,7 +207,11 @@ public final class Transfer implements AutoCloseable {
         }
     }
 
-    /** @throws Refusal with the first row that differs */
+    /**
+     * Compares all tables with the source file.
+     *
+     * @throws Refusal if a table differs, naming the first differing row
+     */
     public void compare() {
         try {
             for (SourceTable table : schema.tables()) {

@@ -1,4 +1,7 @@
-/** SQLite's files made into databases of the cluster: copied over any JDBC connection to one, and compared. Knows no node. */
+/**
+ * Imports a SQLite file into one of the cluster's SQL databases over any JDBC connection, and verifies the result. Does
+ * not depend on the node.
+ */
 @NullMarked
 package io.quorlite.agent.databases;
 

@@ -23,18 +23,24 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** What a node's directory tells, whether the node runs or not. Of keys only that there are files. */
+/**
+ * Collects diagnostics from a node's data directory. The node need not be running. Private key files are listed but
+ * never read.
+ */
 public record DirectoryFacts(DataFolder folder) {
     static final int FILES_MAX = 10_000;
 
-    /** All files, with who may read them and how large they are. */
+    /** Returns a listing of the directory's files with permissions, owner, size and modification time. */
     public String files() throws IOException {
         Found found = new Found(folder.root());
         Files.walkFileTree(folder.root(), found);
         return found.files.stream().sorted().map(DirectoryFacts::described).collect(Collectors.joining());
     }
 
-    /** Also where a directory cannot be looked into: it may be root's, as {@code lost+found} is, or gone by then. */
+    /**
+     * Collects paths, including directories that cannot be read because they belong to root (like {@code lost+found})
+     * or were just deleted.
+     */
     private static final class Found extends SimpleFileVisitor<Path> {
         private final Path root;
         private final List<Path> files = new ArrayList<>();
@@ -84,13 +90,13 @@ public record DirectoryFacts(DataFolder folder) {
                     its.lastModifiedTime(),
                     its.isDirectory() ? file + "/" : file);
         } catch (NoSuchFileException e) {
-            return ""; // a running node has taken it away meanwhile
+            return ""; // the running node deleted the file in the meantime
         } catch (IOException e) {
             return file + ": " + e + "\n";
         }
     }
 
-    /** Whose certificates there are, and until when they are good. */
+    /** Returns the subject, serial number, validity period and issuer of each certificate in {@code pki/}. */
     public String certificates() throws IOException {
         StringBuilder text = new StringBuilder();
         try (Stream<Path> files = Files.list(folder.pki())) {
@@ -120,13 +126,13 @@ public record DirectoryFacts(DataFolder folder) {
         return text.toString();
     }
 
-    /** The last whole lines of {@code file}, so many bytes at most. */
+    /** Returns the last complete lines of {@code file}, at most {@code bytesMax} bytes. */
     public static String end(Path file, int bytesMax) throws IOException {
         try (FileChannel channel = FileChannel.open(file)) {
             long from = Math.max(0, channel.size() - bytesMax);
             ByteBuffer end = ByteBuffer.allocate(Math.toIntExact(Math.min(bytesMax, channel.size() - from)));
             while (end.hasRemaining() && channel.read(end, from + end.position()) > 0) {
-                // goes on where it is
+                // read until the buffer is full or the file ends
             }
             String text = new String(end.array(), 0, end.position(), StandardCharsets.UTF_8);
             return from == 0 ? text : text.substring(text.indexOf('\n') + 1);

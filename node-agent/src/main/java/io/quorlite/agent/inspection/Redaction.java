@@ -4,8 +4,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Takes out what looks like a secret. Nothing that is gathered should have one; this is for what somebody else has written into a log, such
- * as a whole command line.
+ * Redacts text that looks like a secret. The collected data should contain no secrets; this guards against text that
+ * other software wrote to a log, such as a full command line.
  */
 final class Redaction {
     private static final String LEFT_OUT = "[left out]";
@@ -13,21 +13,24 @@ final class Redaction {
     /** A private key in PEM, also one whose end is missing. */
     private static final Pattern KEY = Pattern.compile(
             "-----BEGIN [A-Z ]*PRIVATE KEY-----[A-Za-z0-9+/=\\s\\\\]*(-----END [A-Z ]*PRIVATE KEY-----)?");
-    /** A token to join with, in either form; its id may be told. */
+    /**
+     * A join token in its compact form. {@code PLAIN_TOKEN} matches the plain form, whose token ID is not secret and is
+     * preserved.
+     */
     private static final Pattern TOKEN = Pattern.compile("nat1_[A-Za-z0-9_-]+");
 
     private static final Pattern PLAIN_TOKEN = Pattern.compile("(/[A-Za-z0-9]+\\.)[A-Za-z0-9_-]+(/sha256:)");
-    /** {@code https://name:password@host}. */
+    /** A password in a URL: {@code https://name:password@host}. */
     private static final Pattern IN_ADDRESS = Pattern.compile("(://[^\\s/@:]*:)[^\\s/@]+@");
 
     private static final String NAMES = "(?:password|passphrase|passwd|secret|credentials?|authorization)";
     /**
-     * {@code password=…}, {@code "secret": "…"}, {@code Authorization: Bearer …} and the like, also in text that is quoted in a line
-     * of JSON.
+     * A named secret such as {@code password=…}, {@code "secret": "…"} or {@code Authorization: Bearer …}, also if it
+     * is escaped inside a JSON string.
      */
     private static final Pattern NAMED = Pattern.compile("(?i)(" + NAMES + "\\\\*[\"']?\\s*[=:]\\s*)"
             + "(\"[^\"]*\"|\\\\+\"[^\"]*\"|'[^']*'|(?:(?:Bearer|Basic)\\s+)?[^\\s,;}]+)");
-    /** {@code --password …}. */
+    /** A secret in a command-line option, such as {@code --password …}. */
     private static final Pattern OPTION = Pattern.compile("(?i)(--[a-z-]*" + NAMES + "\\s+)[^\\s-]\\S*");
 
     private Redaction() {}

@@ -9,18 +9,25 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.zip.GZIPOutputStream;
 
-/** Texts about a node, gathered one by one: what cannot be had is named with its reason, and keeps no other away. Not thread-safe. */
+/**
+ * A collection of diagnostic text files about a node. If one file cannot be collected, the reason is recorded and the
+ * other files are unaffected. Not thread-safe.
+ */
 public final class SupportBundle {
     private final Map<String, String> files = new LinkedHashMap<>();
     private final Map<String, String> missing = new LinkedHashMap<>();
 
-    /** Where a text comes from. */
+    /** A supplier of one file's text. */
     @FunctionalInterface
     public interface Source {
         String text() throws Exception;
     }
 
-    /** @param name of the file that it becomes */
+    /**
+     * Adds the redacted text of {@code source} as a file, or records why it could not be collected.
+     *
+     * @param name the file's name in the bundle
+     */
     public void add(String name, Source source) throws InterruptedException {
         try {
             files.put(name, Redaction.of(source.text()));
@@ -31,25 +38,29 @@ public final class SupportBundle {
         }
     }
 
-    /** @param why there is no such file */
+    /**
+     * Records that a file could not be collected.
+     *
+     * @param why the cause
+     */
     public void lacks(String name, Exception why) {
         missing.put(name, Redaction.of(Diagnosis.describe(why)));
     }
 
-    /** What there is, by the names of the files. */
+    /** Returns the collected texts by file name. */
     public Map<String, String> files() {
         return Map.copyOf(files);
     }
 
-    /** Why the others are not there, by their names. */
+    /** Returns the reason for each missing file, by file name. */
     public Map<String, String> missing() {
         return new LinkedHashMap<>(missing);
     }
 
     /**
-     * As a compressed tar archive.
+     * Writes the bundle as a gzip-compressed tar archive.
      *
-     * @param folder that all files are in
+     * @param folder the top-level directory in the archive
      */
     public void writeTo(OutputStream out, String folder, Instant time) throws IOException {
         try (TarWriter tar = new TarWriter(new GZIPOutputStream(out), time)) {

@@ -5,7 +5,7 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 
-/** Writes small files as a tar archive of POSIX's form, readable for their owner alone. Not thread-safe. */
+/** Writes small files to a POSIX ustar archive, each with mode 0600. Not thread-safe. */
 final class TarWriter implements AutoCloseable {
     private static final int BLOCK = 512;
     private static final int NAME_LENGTH_MAX = 100;
@@ -37,7 +37,7 @@ final class TarWriter implements AutoCloseable {
         put(header, 124, String.format("%011o", length));
         put(header, 136, String.format("%011o", time.getEpochSecond()));
         put(header, CHECKSUM, "        ");
-        put(header, 156, "0"); // a file
+        put(header, 156, "0"); // type flag: regular file
         put(header, 257, "ustar\00000");
         int sum = 0;
         for (byte one : header) {
@@ -52,7 +52,7 @@ final class TarWriter implements AutoCloseable {
         System.arraycopy(bytes, 0, header, at, bytes.length);
     }
 
-    /** Without this the archive has no end. */
+    /** Writes the end-of-archive marker and closes the stream. */
     @Override
     public void close() throws IOException {
         out.write(new byte[2 * BLOCK]);

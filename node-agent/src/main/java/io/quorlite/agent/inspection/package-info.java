@@ -1,4 +1,4 @@
-/** What somebody who is asked for help needs to know of a node, in one file without secrets. */
+/** The support bundle: diagnostic information about a node, in one archive with secrets removed. */
 @NullMarked
 package io.quorlite.agent.inspection;
 

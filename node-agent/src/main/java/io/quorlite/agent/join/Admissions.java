@@ -38,20 +38,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets newcomers in, on the leader. All {@link Preconditions} are looked at before anything is changed; then one
- * transaction uses the token up, remembers the certificate and the newcomer's deadline, and says what it shall be. A
- * newcomer that asks again with the same token and key, because the answer was lost or a leader was, gets the same
- * member id. {@link JoinKeeper} changes the group when the newcomer runs, and takes back what does not come about.
+ * Admits joining nodes on the leader. All {@link Preconditions} are checked before anything changes. One transaction
+ * then consumes a use of the token and records the node's certificate, join deadline and requested role. A node that
+ * retries with the same token and key, after a lost response or a leader change, gets the same member ID.
+ *
+ * <p>{@link JoinKeeper} adds the node to the Raft group once it runs, and rolls back joins that do not complete.
  * Thread-safe; {@link #admit} blocks.
  */
 public final class Admissions {
-    /** So long a newcomer that is a member already is answered again. */
+    /** How long after using its token a node that is already a member may repeat its join request. */
     static final Duration RETRY = Duration.ofMinutes(10);
 
-    /** Written by every admission, so that of two at once one begins again and sees the other's name and address. */
+    /**
+     * A record that every admission writes. Of two concurrent admissions, one therefore conflicts, retries, and sees
+     * the other's name and address.
+     */
     private static final String TURN = "joining-turn";
 
-    /** What a newcomer has beyond the time it gives itself, for an answer that is under way. */
+    /** Added to the joining node's own timeout, to allow for a response in flight. */
     private static final long GRACE_MILLIS = 15_000;
 
     private static final int ATTEMPTS_MAX = 5;
@@ -71,9 +75,9 @@ public final class Admissions {
     private final SecureRandom random = new SecureRandom();
 
     /**
-     * What it goes by.
+     * The settings for admissions.
      *
-     * @param lifetime of the certificates it issues
+     * @param lifetime the validity period of issued certificates
      */
     public record Settings(long clusterId, String version, Duration lifetime) {}
 
@@ -102,10 +106,11 @@ public final class Admissions {
     }
 
     /**
-     * Grants membership, or says why not; a refusal has consumed nothing.
+     * Grants membership to a joining node. A rejected request does not consume the token.
      *
-     * @param from the address the request came from, without a port; of the newcomer itself where another member passed
-     * it on
+     * @param from the client's address without a port; for a request forwarded by another member, the joining node's
+     *     address
+     * @throws Refusal if the request is rejected, or its outcome is unknown
      */
     public JoinGrant admit(JoinRequest request, String from) {
         long nowNanos = System.nanoTime();
@@ -135,7 +140,11 @@ public final class Admissions {
         }
     }
 
-    /** @return null if something else was changed at the same time, and all must be looked at again */
+    /**
+     * Makes one attempt to admit the node.
+     *
+     * @return null if a concurrent change conflicted, so that all checks must be repeated
+     */
     private @Nullable JoinGrant attempt(CheckedRequest request, String from, long nowNanos) {
         long turn = records.get(TURN).map(SystemRecord::version).orElse(0L);
         Tokens.Found token = tokens.verified(request.tokenId(), request.secret())
@@ -160,7 +169,8 @@ public final class Admissions {
         }
         List<Condition> conditions = new ArrayList<>(List.of(new Condition(TURN, turn), token.unchanged()));
         if (isOlder(request.version())) {
-            // Else the cluster might begin to use what the newcomer does not understand.
+            // Otherwise a concurrent upgrade finalization might enable features that the joining node does not
+            // understand.
             conditions.add(version.unchanged());
             changes.add(ClusterVersion.interrupted());
         }
@@ -192,7 +202,10 @@ public final class Admissions {
                 "Create one on a member: node-agent add-node");
     }
 
-    /** Whom an operator added at this address with etcd's tools; not one whose certificates were shut out since. */
+    /**
+     * Returns the member that an operator pre-registered at this peer address with etcd's tools, unless its
+     * certificates have since been revoked.
+     */
     private Optional<ExpectedMember> expected(CheckedRequest request) {
         Revocations revocations = new Revocations(records, clock);
         return ExpectedMembers.in(records)
@@ -201,7 +214,7 @@ public final class Admissions {
     }
 
     private long drawId() {
-        return Math.max(1, random.nextLong() >>> 1); // positive, as some clients keep ids in signed numbers
+        return Math.max(1, random.nextLong() >>> 1); // positive, because some clients store IDs as signed numbers
     }
 
     private KeyEncryptionKey sealingKey() {

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/** What the cluster keeps of each member beside its address, to read and to change. Thread-safe. */
+/** Reads and updates the replicated attributes of members, such as failure domain, weight and role. Thread-safe. */
 public final class AttributeRecords {
     private static final int ATTEMPTS = 10;
 
@@ -20,7 +20,7 @@ public final class AttributeRecords {
         this.records = records;
     }
 
-    /** {@link MemberAttributes#NONE} of one that nobody has said anything about. */
+    /** Returns a member's attributes, or {@link MemberAttributes#NONE} if none are recorded. */
     public MemberAttributes of(long memberId) {
         return find(memberId).orElse(MemberAttributes.NONE);
     }
@@ -32,9 +32,9 @@ public final class AttributeRecords {
     }
 
     /**
-     * Changes them, whoever else does at the same time. Blocks.
+     * Updates a member's attributes with compare-and-set, retrying on concurrent changes. Blocks.
      *
-     * @throws Refusal if it failed, which says whether that is known
+     * @throws Refusal if the update failed or its outcome is unknown
      */
     public void change(long memberId, UnaryOperator<MemberAttributes> change) {
         String name = MemberAttributes.recordName(memberId);

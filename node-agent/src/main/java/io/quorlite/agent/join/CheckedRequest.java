@@ -18,9 +18,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request whose every part has the form it must have; whether it is granted is another matter.
+ * A join request whose fields are all well-formed. It may still be rejected.
  *
- * @param keyHash of the newcomer's public key, which it has proved to have the private half of
+ * @param keyHash the hash of the joining node's public key; the node has proved that it holds the private key
  */
 record CheckedRequest(
         TokenId tokenId,
@@ -46,12 +46,16 @@ record CheckedRequest(
         clientUrls = List.copyOf(clientUrls);
     }
 
-    /** @throws Refusal naming the part that is wrong */
+    /**
+     * Validates a request.
+     *
+     * @throws Refusal naming the invalid field
+     */
     static CheckedRequest of(JoinRequest request) {
         try {
             PublicKey key = CertificateRequests.verifiedKey(
                     Base64.getDecoder().decode(given("certificateRequest", request.certificateRequest())));
-            String name = LeafIdentity.client(0, text("name", request.name())).name(); // has a name's form
+            String name = LeafIdentity.client(0, text("name", request.name())).name(); // validates the name's syntax
             PeerAddress address = PeerAddress.parse(text("peerAddress", request.peerAddress()));
             List<String> hosts = new ArrayList<>(List.of(LeafCertificates.normalHost(address.host())));
             for (String host : Objects.requireNonNullElse(request.hosts(), List.<String>of())) {
@@ -98,7 +102,7 @@ record CheckedRequest(
         return given;
     }
 
-    /** Attributes are kept as lines. */
+    /** Validates that a failure domain is a single short line, because attributes are stored one per line. */
     private static String line(String value) {
         if (value.length() > TEXT_LENGTH_MAX || value.chars().anyMatch(c -> c < ' ')) {
             throw new IllegalArgumentException("failureDomain is too long or has line breaks in it");

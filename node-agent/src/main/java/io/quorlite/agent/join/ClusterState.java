@@ -3,15 +3,15 @@ package io.quorlite.agent.join;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreStatus;
 
-/** What admission must know of the cluster beside its records and members. Thread-safe; does not block. */
+/** The cluster state that admission needs in addition to system records and membership. Thread-safe; does not block. */
 public interface ClusterState {
-    /** This member's own id. */
+    /** Returns this member's ID. */
     long memberId();
 
-    /** The leader's, 0 for none. */
+    /** Returns the leader's member ID, or 0 if there is no leader. */
     long leaderId();
 
-    /** How much a newcomer is sent. */
+    /** Returns the size of the data that a joining node will receive, in bytes. */
     long databaseBytes();
 
     static ClusterState of(Datastore store) {

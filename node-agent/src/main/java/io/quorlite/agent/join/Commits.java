@@ -11,9 +11,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** Waits for the cluster in bounded time and puts its failures into words. */
+/** Waits for datastore operations with a timeout and converts their failures to user-facing errors. */
 final class Commits {
-    /** Longer than the datastore takes to say itself that it does not know. */
+    /** Longer than the datastore's own timeout for reporting an unknown outcome. */
     private static final long MILLIS_MAX = 30_000;
 
     private Commits() {}
@@ -22,7 +22,11 @@ final class Commits {
         return get(records.commit(txn));
     }
 
-    /** @throws Refusal if it failed, which says whether that is known */
+    /**
+     * Waits for the future's result.
+     *
+     * @throws Refusal if the operation failed or its outcome is unknown
+     */
     static <T> T get(CompletableFuture<T> future) {
         try {
             return future.get(MILLIS_MAX, TimeUnit.MILLISECONDS);

@@ -28,9 +28,9 @@ import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects to the first of some endpoints that answers and proves to be the cluster's: they are tried side by side,
- * each a little after the one before it, so that one that swallows packets costs little (after RFC 8305). Not
- * thread-safe.
+ * Connects to the first of a join token's endpoints that responds and authenticates as a member of the cluster.
+ * Attempts run in parallel with staggered starts (as in RFC 8305), so an endpoint that drops packets causes little
+ * delay. Not thread-safe.
  */
 final class Endpoints {
     private static final long NEXT_AFTER_MILLIS = 250;
@@ -57,12 +57,15 @@ final class Endpoints {
         }
     }
 
-    /** What came of one endpoint: a connection, or why there is none. */
+    /** The result of connecting to one endpoint: either a connection or an error. */
     private record Attempt(
             @Nullable Connected connected, @Nullable Refusal refusal) {}
 
     /**
-     * @throws Refusal if none answered, or none proved to be the cluster's, which weighs more; nothing was sent then
+     * Returns the first verified connection.
+     *
+     * @throws Refusal if no endpoint was reachable or passed verification; a verification failure is reported in
+     *     preference. No request has been sent in either case.
      */
     Connected connect(Duration timeout) {
         BlockingQueue<Attempt> attempts = new LinkedBlockingQueue<>();
@@ -97,7 +100,7 @@ final class Endpoints {
         throw judged(refusals);
     }
 
-    /** Connects on threads of its own and closes what comes after the first. */
+    /** Runs each connection attempt on its own thread and closes all connections except the first. */
     private final class Connecting {
         private final BlockingQueue<Attempt> attempts;
         private boolean over;
@@ -120,7 +123,7 @@ final class Endpoints {
             }
         }
 
-        /** Those that are still in the queue, and those that are still under way. */
+        /** Closes the queued connections, and makes attempts still in progress close theirs on completion. */
         synchronized void closeLosers() {
             over = true;
             attempts.forEach(Endpoints::closeQuietly);
@@ -132,7 +135,7 @@ final class Endpoints {
             try {
                 attempt.connected().close();
             } catch (IOException e) {
-                // it was of no use anyway
+                // ignored: the connection is not needed
             }
         }
     }
@@ -172,7 +175,9 @@ final class Endpoints {
                 ExitCode.UNREACHABLE, "UNREACHABLE", endpoint + " (" + Connections.reason(failure) + ")", "");
     }
 
-    /** Whether the connection ended in the handshake, which says nothing of the certificate that was on its way. */
+    /**
+     * Returns whether the handshake failed because the connection broke, which does not imply an invalid certificate.
+     */
     private static boolean isBroken(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof CertificateException) {

@@ -4,8 +4,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Slows down who guesses tokens: after five wrong ones within a second nothing from that address is looked at until the
- * second is over. Remembers the addresses that were wrong last, so many at most. Thread-safe.
+ * Rate-limits token guessing. After five wrong tokens from one address within a second, its requests are rejected
+ * unchecked for the rest of that second. Tracks the 4,096 addresses that failed most recently. Thread-safe.
  */
 final class GuessLimit {
     static final int WRONG_A_SECOND_MAX = 5;
@@ -32,7 +32,7 @@ final class GuessLimit {
     }
 
     synchronized void wrong(String address, long nowNanos) {
-        Wrong here = wrong.remove(address); // to the end of the order: seen last
+        Wrong here = wrong.remove(address); // reinserted below as the most recent entry
         if (here == null || nowNanos - here.sinceNanos >= SECOND_NANOS) {
             here = new Wrong();
             here.sinceNanos = nowNanos;

@@ -19,9 +19,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * The newcomer's side: finds a member, makes sure that it is one, and only then shows the secret. An answer that was
- * lost, or a cluster without a leader at the moment, is asked again with the same key, which is the same newcomer's to
- * the cluster, until the time is up. Blocks.
+ * The joining node's side of the join protocol. It finds a member and verifies its certificate before sending the
+ * token's secret. If the response is lost or the cluster has no leader, it retries until the timeout with the same key,
+ * by which the cluster recognizes the node. Blocks.
  */
 public final class JoinExchange {
     private static final long AGAIN_AFTER_MILLIS = 500;
@@ -30,23 +30,28 @@ public final class JoinExchange {
     private final InstantSource clock;
     private final Consumer<PeerAddress> reached;
 
-    /** @param reached told of the member that proved to be the cluster's, before anything is sent */
+    /**
+     * Creates an exchange.
+     *
+     * @param reached called with the verified member's address before anything is sent
+     */
     public JoinExchange(JoinToken token, InstantSource clock, Consumer<PeerAddress> reached) {
         this.token = token;
         this.clock = clock;
         this.reached = reached;
     }
 
-    /** What is asked for, as it will be with the time at which it is sent. */
+    /** Builds the join request for each attempt, given the current time. */
     @FunctionalInterface
     public interface Requests {
         JoinRequest at(long clockMillis);
     }
 
     /**
-     * Asks until there is an answer.
+     * Sends the join request, retrying until it is granted, is rejected or times out.
      *
-     * @throws Refusal the cluster's, or why there is none; {@link ExitCode#TIMEOUT} where it may have let this node in
+     * @throws Refusal with the cluster's error or the reason for getting no response; {@link ExitCode#TIMEOUT} means
+     *     that the node may have been admitted
      */
     public JoinGrant ask(Requests requests, Duration timeout) {
         long deadlineNanos = System.nanoTime() + timeout.toNanos();
@@ -59,10 +64,11 @@ public final class JoinExchange {
                 refusal = e;
             }
             unknown = refusal.exitCode() == ExitCode.TIMEOUT ? refusal : unknown;
-            // Whoever may have been let in by a member that is gone now is not told just that nobody is there.
+            // After an unknown outcome, keep retrying if the member becomes unreachable: it may already have admitted
+            // this node.
             boolean again = refusal.exitCode() == ExitCode.TIMEOUT
                     || refusal.exitCode() == ExitCode.NO_LEADER
-                    || refusal.code().equals("BUSY") // with others that join at the same time
+                    || refusal.code().equals("BUSY") // conflict with other nodes that are joining concurrently
                     || (refusal.exitCode() == ExitCode.UNREACHABLE && unknown != null);
             if (!again) {
                 throw refusal.exitCode() == ExitCode.UNREACHABLE ? expired().orElse(refusal) : refusal;
@@ -75,8 +81,8 @@ public final class JoinExchange {
     }
 
     /**
-     * What is said where no member can be asked. It is the cluster's clock that counts: this host's may be ahead, and
-     * then the cluster says so.
+     * Returns a "token expired" error if the token has expired by the local clock. Used only if no member is reachable,
+     * because the cluster's clock is authoritative and this host's may be ahead.
      */
     private Optional<Refusal> expired() {
         Instant now = clock.instant();
@@ -126,7 +132,7 @@ public final class JoinExchange {
         }
         try {
             return Json.read(reply.body(), JoinGrant.class);
-        } catch (RuntimeException e) { // also of a record that misses a part
+        } catch (RuntimeException e) { // includes a response that lacks a required field
             throw new IOException("the answer is not what a member says", e);
         }
     }

@@ -12,14 +12,14 @@ import java.security.cert.CertificateException;
 import java.util.List;
 
 /**
- * What a newcomer gets: it is a member already, which only has to start.
+ * The response to a successful join request: the identity and credentials that the new member needs to start.
  *
- * @param clusterId sixteen hexadecimal digits
- * @param memberId the newcomer's own, likewise
- * @param certificate its certificate and its authority's, PEM
- * @param authorities whom to believe, PEM
- * @param keyEncryptionKey what members keep in {@code pki/kek}
- * @param version of the member that answered
+ * @param clusterId the cluster ID, as 16 hexadecimal digits
+ * @param memberId the new member's ID, as 16 hexadecimal digits
+ * @param certificate the new member's certificate and its CA's certificate, in PEM
+ * @param authorities the CAs to trust, in PEM
+ * @param keyEncryptionKey the key that members store in {@code pki/kek}
+ * @param version the version of the responding member
  */
 public record JoinGrant(
         String clusterId,
@@ -30,7 +30,7 @@ public record JoinGrant(
         String version,
         List<Peer> members) {
     public JoinGrant {
-        requireNonNull(clusterId); // it comes from the network
+        requireNonNull(clusterId); // the values come from the network and may be missing
         requireNonNull(memberId);
         requireNonNull(certificate);
         requireNonNull(authorities);
@@ -38,15 +38,15 @@ public record JoinGrant(
         members = List.copyOf(members);
     }
 
-    /** A member, the newcomer included. */
+    /** A member of the cluster, possibly the joining node itself. */
     public record Peer(String id, String name, String peerAddress, boolean voter) {}
 
-    /** For the newcomer's datastore. */
+    /** Returns the cluster ID and member ID for the joining node's datastore configuration. */
     public Invitation invitation() {
         return new Invitation(Long.parseUnsignedLong(clusterId, 16), Long.parseUnsignedLong(memberId, 16));
     }
 
-    /** Keeps certificates and keys; with this the newcomer can be started. */
+    /** Stores the certificates and keys on disk, after which the node can be started. */
     public void store(NodeSecurity security, KeyPair keys) throws IOException {
         try {
             security.accept(
@@ -59,7 +59,7 @@ public record JoinGrant(
         }
     }
 
-    /** Without the key. */
+    /** Returns a description that omits the key-encryption key. */
     @Override
     public String toString() {
         return "member " + memberId + " of cluster " + clusterId;

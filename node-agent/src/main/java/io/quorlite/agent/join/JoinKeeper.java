@@ -27,17 +27,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sees newcomers through, on the leader, whichever member that is by then: one that was granted membership is added to
- * the group as soon as it answers; one that has its first role is on its way no more; one whose deadline has passed is
- * removed and gives its use of the token back, so that none stays half a member. Works on a thread of its own.
+ * Completes or rolls back pending joins. Acts only on the current leader, on a background thread.
+ *
+ * <ul>
+ *   <li>An admitted node is added to the Raft group as a learner as soon as it responds.
+ *   <li>Its join record is deleted once it has been assigned its first role.
+ *   <li>If the deadline passes first, the node is removed and its use of the token is refunded, so that no half-joined
+ *       member remains.
+ * </ul>
  */
 public final class JoinKeeper implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(JoinKeeper.class);
     private static final long LOOK_MILLIS = 200;
-    /** Between two tries to add one that does not answer: a try keeps other changes of the group waiting. */
+    /**
+     * The maximum backoff between attempts to add an unresponsive node. Each attempt blocks other membership changes.
+     */
     private static final long RETRY_MILLIS_MAX = 5_000;
 
-    /** The adding of a newcomer that is under way, or the last one that failed. */
+    /** The current or last failed attempt to add a joining node to the Raft group, with its backoff. */
     private static final class Adding {
         private CompletableFuture<Void> change = CompletableFuture.completedFuture(null);
         private long pauseMillis = LOOK_MILLIS;
@@ -80,7 +87,7 @@ public final class JoinKeeper implements AutoCloseable {
         }
     }
 
-    /** Does what is due for those on their way. */
+    /** Advances each pending join by one step: adds, completes or rolls back the node. */
     void look() {
         List<SystemRecord> onTheirWay = records.list(Joining.RECORDS);
         if (onTheirWay.isEmpty() || state.leaderId() != state.memberId()) {
@@ -95,7 +102,7 @@ public final class JoinKeeper implements AutoCloseable {
             if (member.isPresent() && hasItsRole(member.get())) {
                 arrived(found, joining);
             } else if (!idle(joining)) {
-                continue; // what comes of it decides
+                continue; // wait for the result of the membership change in flight
             } else if (clock.millis() > joining.deadline()) {
                 takeBack(found, joining, member.isPresent());
             } else if (member.isEmpty()) {
@@ -141,7 +148,10 @@ public final class JoinKeeper implements AutoCloseable {
         }
     }
 
-    /** The group first: while it is a member, its id must not be forgotten. */
+    /**
+     * Rolls back a join. Removes the node from the Raft group first, because its records must exist as long as it is a
+     * member.
+     */
     private void takeBack(SystemRecord found, Joining joining, boolean inGroup) {
         addings.remove(joining.id());
         if (inGroup) {

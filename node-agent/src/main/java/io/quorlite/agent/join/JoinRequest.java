@@ -4,20 +4,20 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a newcomer sends, over a connection on which it has recognised the cluster, and not before. From the network:
- * anything may be null or wrong until {@link Admissions} has looked.
+ * The request that a joining node sends after it has verified the cluster's certificate. This is untrusted input: any
+ * field may be null or invalid until {@link Admissions} has validated it.
  *
- * @param tokenId such as {@code k3x9q2}
- * @param secret Base64url
- * @param certificateRequest PKCS#10, DER, Base64
- * @param name that it wants to have
- * @param peerAddress where the members will reach it
- * @param hosts further addresses and names for its certificate
- * @param clientUrls what it will tell clients to connect to
- * @param version of its program
- * @param clockMillis its clock, when it sent this
- * @param diskFreeBytes where its data will lie
- * @param timeoutSeconds when it gives up, and the cluster takes everything back
+ * @param tokenId the token's ID, such as {@code k3x9q2}
+ * @param secret the token's secret, in Base64url
+ * @param certificateRequest a PKCS#10 request, as Base64-encoded DER
+ * @param name the requested node name
+ * @param peerAddress the address at which other members will reach the node
+ * @param hosts additional IP addresses and host names for the node's certificate
+ * @param clientUrls the client URLs that the node will advertise
+ * @param version the node's software version
+ * @param clockMillis the node's wall clock time when it sent the request
+ * @param diskFreeBytes the free space on the node's data disk
+ * @param timeoutSeconds the time after which the node gives up and the cluster rolls the join back
  */
 public record JoinRequest(
         @Nullable String tokenId,
@@ -35,7 +35,7 @@ public record JoinRequest(
         int timeoutSeconds) {
     public static final String PATH = "/v1/join";
 
-    /** Without the secret. */
+    /** Returns a description that omits the secret. */
     @Override
     public String toString() {
         return "join of " + name + " at " + peerAddress + " with token " + tokenId;

@@ -3,10 +3,10 @@ package io.quorlite.agent.join;
 import io.quorlite.agent.pki.LeafIdentity;
 
 /**
- * A newcomer on its way: it has been granted everything and is not a full member yet. The record {@code joining/<member
- * id>} goes when it is one, or when everything was taken back.
+ * A pending join: a node that has been admitted but is not a full member yet. The record {@code joining/<member id>} is
+ * deleted when the join completes or is rolled back.
  *
- * @param deadline in milliseconds of the wall clock
+ * @param deadline the wall clock time at which the join is rolled back, in milliseconds since the epoch
  */
 public record Joining(String memberId, String name, String peerAddress, String tokenId, String keyHash, long deadline) {
     static final String RECORDS = "joining/";
@@ -15,7 +15,7 @@ public record Joining(String memberId, String name, String peerAddress, String t
         return RECORDS + LeafIdentity.hex(memberId);
     }
 
-    /** The same, with no time left. */
+    /** Returns a copy whose deadline has passed. */
     Joining over() {
         return new Joining(memberId, name, peerAddress, tokenId, keyHash, 0);
     }

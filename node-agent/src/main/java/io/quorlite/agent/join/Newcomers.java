@@ -7,7 +7,7 @@ import io.quorlite.system.SystemTxn;
 import java.util.List;
 import java.util.Optional;
 
-/** Those that were granted membership and are not full members yet. Thread-safe. */
+/** Access to pending joins: nodes that have been admitted but are not full members yet. Thread-safe. */
 public final class Newcomers {
     private final SystemRecords records;
 
@@ -21,12 +21,12 @@ public final class Newcomers {
                 .toList();
     }
 
-    /** How those are called that are on their way. */
+    /** Returns the names of the joining nodes. */
     public List<String> names() {
         return all().stream().map(Joining::name).toList();
     }
 
-    /** By name, or by id. */
+    /** Finds a pending join by node name or hexadecimal member ID. */
     public Optional<Joining> find(String text) {
         return all().stream()
                 .filter(each -> each.name().equals(text) || each.memberId().equals(text))
@@ -38,8 +38,8 @@ public final class Newcomers {
     }
 
     /**
-     * Ends the time of one that is still joining: {@link JoinKeeper} takes it back whole, its use of the token with it.
-     * Blocks until that is sure to happen.
+     * Cancels a pending join by expiring its deadline, so that {@link JoinKeeper} rolls it back and refunds its use of
+     * the token. Blocks until the new deadline is committed.
      */
     public void giveUp(long memberId) {
         String name = Joining.recordName(memberId);

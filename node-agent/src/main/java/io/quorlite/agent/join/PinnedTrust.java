@@ -16,9 +16,10 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Believes nodes of the cluster: their chain has an authority with a pinned key in it and leads to it, and their
- * certificate names the host that was asked for, and cluster and role. An authority that a company brought certifies
- * others, too. One for each connection: it remembers what it saw.
+ * A trust manager that accepts only nodes of the cluster. The server's chain must contain and validate against a CA
+ * with a pinned key. Its certificate must name the requested host, the cluster and the node role, because a
+ * company-provided CA also signs other certificates. Use one instance per connection: it records what the server
+ * presented.
  */
 final class PinnedTrust extends X509ExtendedTrustManager {
     private final List<SpkiPin> pins;
@@ -28,7 +29,10 @@ final class PinnedTrust extends X509ExtendedTrustManager {
     private boolean pinned;
 
     /**
-     * @param clusterId 0 where it is not known: then any cluster's node is believed that the authority has certified
+     * Creates a trust manager.
+     *
+     * @param clusterId the expected cluster ID; 0 if unknown, which accepts a node of any cluster that the CA has
+     *     signed
      */
     PinnedTrust(List<SpkiPin> pins, long clusterId, InstantSource clock) {
         this.pins = pins;
@@ -36,7 +40,10 @@ final class PinnedTrust extends X509ExtendedTrustManager {
         this.clock = clock;
     }
 
-    /** The key of the authority that the server presented; empty if it did not get that far. */
+    /**
+     * Returns the pin of the last certificate (the CA) in the server's chain, or empty if the handshake did not get
+     * that far.
+     */
     Optional<SpkiPin> presented() {
         return Optional.ofNullable(presented);
     }

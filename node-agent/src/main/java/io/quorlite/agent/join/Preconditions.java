@@ -21,12 +21,11 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * What must hold before a newcomer is let in, in this order: the token; the versions; name and address; the voters; the
- * clock; the disk. Asks and changes nothing, so that whatever is refused can be mended and tried again with the same
- * token.
+ * The checks before a node is admitted, in this order: token, version, name and address, quorum, clock skew, disk
+ * space. The checks change nothing, so a rejected join can be fixed and retried with the same token.
  */
 final class Preconditions {
-    /** A voter that the leader has heard of within this is there. */
+    /** A voter counts as reachable if the leader has heard from it within this time. */
     private static final long SILENT_MILLIS_MAX = 3_000;
 
     private static final long CLOCK_SKEW_MILLIS_MAX = 5_000;
@@ -57,8 +56,10 @@ final class Preconditions {
     }
 
     /**
-     * @param memberId that the newcomer has from an earlier attempt, 0 for none
-     * @throws Refusal with the first that does not hold
+     * Runs all checks.
+     *
+     * @param memberId the member ID that the node was given in an earlier attempt; 0 for none
+     * @throws Refusal for the first check that fails
      */
     void require(CheckedRequest request, TokenRecord token, long memberId) {
         requireGood(token, memberId, request);
@@ -73,10 +74,11 @@ final class Preconditions {
         Instant now = clock.instant();
         String again = " Create a new one on a member: node-agent add-node";
         if (memberId != 0 && !token.isRevoked()) {
-            return; // it was let in with it already
+            return; // the node was already admitted with this token
         }
         if (token.isExpired(now)) {
-            requireClock(request.clockMillis()); // where the clocks differ, a new token may be as old
+            // report clock skew first: with skewed clocks a new token might expire too
+            requireClock(request.clockMillis());
             Duration ago = Duration.between(Instant.ofEpochSecond(token.notAfter()), now);
             throw new Refusal(
                     ExitCode.TOKEN,
@@ -179,7 +181,10 @@ final class Preconditions {
         }
     }
 
-    /** Without a majority nothing could be recorded; said here, so that it is said well. */
+    /**
+     * Checks that a quorum of voters is reachable. The commit would fail without one anyway, but this check gives a
+     * clearer error.
+     */
     private void requireQuorum() {
         Map<Long, Long> silent = members.progress().stream()
                 .collect(Collectors.toMap(MemberProgress::memberId, MemberProgress::silentMillis));
@@ -227,7 +232,10 @@ final class Preconditions {
         }
     }
 
-    /** The member id that {@code request}'s key was given with this token and still stands; empty for none. */
+    /**
+     * Returns the member ID that an earlier attempt with the same key and token was given, if that join is still
+     * pending or completed recently; otherwise empty.
+     */
     Optional<Long> earlier(CheckedRequest request, TokenRecord token) {
         return token.useOf(request.keyHash())
                 .map(use -> Long.parseUnsignedLong(use.memberId(), 16))

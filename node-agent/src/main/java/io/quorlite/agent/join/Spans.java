@@ -2,7 +2,7 @@ package io.quorlite.agent.join;
 
 import java.time.Duration;
 
-/** Lengths of time as people say them. */
+/** Formats durations for messages, such as "3 min". */
 final class Spans {
     private Spans() {}
 

@@ -9,14 +9,14 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A token as the cluster keeps it, in the record {@code token/<id>}: all but its secret.
+ * A join token as stored in the system record {@code token/<id>}. The secret itself is not stored.
  *
- * @param secretHash SHA-256 of the secret, hexadecimal digits
- * @param role what newcomers with it shall be, null for what the cluster needs
- * @param name the only name that may be joined with it, null for any
- * @param revokedAt seconds, 0 for never
- * @param madeBy the member on which, or with a certificate of which, it was made: sixteen hexadecimal digits; null
- * where that is not known
+ * @param secretHash the SHA-256 hash of the secret, in hexadecimal
+ * @param role the role for nodes that join with the token; null to let the cluster choose
+ * @param name the only node name allowed to join with the token; null for any
+ * @param revokedAt the revocation time in seconds since the epoch; 0 if not revoked
+ * @param madeBy the ID (16 hexadecimal digits) of the member on which, or with whose certificate, the token was
+ *     created; null if unknown
  */
 public record TokenRecord(
         String id,
@@ -38,9 +38,10 @@ public record TokenRecord(
     }
 
     /**
-     * A newcomer that was let in.
+     * One use of a token by an admitted node.
      *
-     * @param keyHash of the key it asked for a certificate with, which knows it again
+     * @param keyHash the hash of the public key in the node's certificate request, which identifies the node if it
+     *     retries
      */
     public record Use(String keyHash, String memberId, String name, String address, long at) {}
 
@@ -60,7 +61,7 @@ public record TokenRecord(
         return revokedAt != 0;
     }
 
-    /** Whether it still lets somebody in. */
+    /** Returns whether the token can still admit a node: it is not expired, revoked or used up. */
     public boolean isGood(Instant now) {
         return !isExpired(now) && !isRevoked() && uses.size() < maxUses;
     }

@@ -31,8 +31,8 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cluster's join tokens. They lie in replicated records, so that any member makes and honours them; the secret is
- * not among what is kept. Blocks for as long as a commit takes. Thread-safe.
+ * The cluster's join tokens. They are stored in replicated system records, so any member can create and verify them.
+ * Only a hash of each secret is stored. Methods that write block until the commit completes. Thread-safe.
  */
 public final class Tokens {
     public static final Duration TTL = Duration.ofHours(1);
@@ -40,7 +40,7 @@ public final class Tokens {
 
     private static final Duration TTL_MAX = Duration.ofDays(366);
     private static final int TOKENS_MAX = 256;
-    /** Tokens that are over are shown for so long. */
+    /** How long an expired token stays listed. */
     private static final Duration REMEMBERED = Duration.ofDays(7);
 
     private static final int TEXT_LENGTH_MAX = 200;
@@ -59,11 +59,11 @@ public final class Tokens {
     }
 
     /**
-     * What is asked of a new token.
+     * The parameters of a new token.
      *
-     * @param role what newcomers with it shall be, null for what the cluster needs
-     * @param name the only name that may be joined with it, null for any
-     * @param madeBy the member whose it is, and with which it ends; 0 for none
+     * @param role the role for nodes that join with the token; null to let the cluster choose
+     * @param name the only node name allowed to join with the token; null for any
+     * @param madeBy the ID of the member that owns the token; revoking that member also revokes the token. 0 for none
      */
     public record Wish(
             Duration ttl,
@@ -102,9 +102,9 @@ public final class Tokens {
     }
 
     /**
-     * Makes a token; what it returns is the only place where its secret is.
+     * Creates a token. The returned value holds the only copy of its secret.
      *
-     * @param endpoints admin addresses of members, the nearest first; more than fit are left out
+     * @param endpoints the members' admin addresses, nearest first; those beyond the token's limit are dropped
      */
     public JoinToken create(Wish wish, List<PeerAddress> endpoints) {
         if (endpoints.isEmpty()) {
@@ -123,7 +123,7 @@ public final class Tokens {
                     "There are " + TOKENS_MAX + " tokens.",
                     "Revoke some: node-agent token list");
         }
-        for (int attempt = 0; attempt < 5; attempt++) { // ids are short: one may be taken
+        for (int attempt = 0; attempt < 5; attempt++) { // IDs are short, so a collision is possible
             JoinToken token = draw(wish, endpoints, now);
             String name = TokenRecord.recordName(token.id());
             List<Change> all = new ArrayList<>(changes);
@@ -170,7 +170,10 @@ public final class Tokens {
                 wish.madeBy() == 0 ? null : LeafIdentity.hex(wish.madeBy()));
     }
 
-    /** A token is believed as long as the member is that it was made by: who is out must not let others in. */
+    /**
+     * Decodes a token. The token counts as revoked if the member that created it is revoked, so that a removed member
+     * cannot admit other nodes.
+     */
     private TokenRecord read(SystemRecord found) {
         TokenRecord token = RecordJson.read(found, TokenRecord.class);
         if (token.madeBy() == null || token.isRevoked()) {
@@ -188,7 +191,7 @@ public final class Tokens {
                 .toList();
     }
 
-    /** All that are remembered, the newest first. */
+    /** Returns all stored tokens, newest first. */
     public List<TokenRecord> all() {
         return records.list(TokenRecord.RECORDS).stream()
                 .map(this::read)
@@ -197,15 +200,15 @@ public final class Tokens {
     }
 
     /**
-     * What is known of a token.
+     * Returns a token's record.
      *
-     * @throws Refusal if there is none
+     * @throws Refusal if the token does not exist
      */
     public TokenRecord get(TokenId id) {
         return find(id).map(Found::token).orElseThrow(() -> unknown(id));
     }
 
-    /** Lets nobody in with it from now on; whoever is a member stays one. */
+    /** Revokes a token, so that no further node can join with it. Existing members are not affected. */
     public TokenRecord revoke(TokenId id) {
         while (true) {
             Found found = find(id).orElseThrow(() -> unknown(id));
@@ -224,7 +227,7 @@ public final class Tokens {
                 ExitCode.CONFLICT, "TOKEN_NOT_FOUND", "There is no token " + id + ".", "See: node-agent token list");
     }
 
-    /** A token's record as it was read. */
+    /** A decoded token together with the system record that it was read from, for conditional updates. */
     record Found(SystemRecord read, TokenRecord token) {
         Condition unchanged() {
             return new Condition(read.name(), read.version());
@@ -239,7 +242,10 @@ public final class Tokens {
         return records.get(TokenRecord.recordName(id)).map(found -> new Found(found, read(found)));
     }
 
-    /** The token that {@code secret} is the secret of; takes as long for one that is not there as for one that is. */
+    /**
+     * Returns the token if {@code secret} matches, otherwise empty. Compares a hash even for an unknown ID, so that
+     * timing does not reveal whether the token exists.
+     */
     Optional<Found> verified(TokenId id, TokenSecret secret) {
         Optional<Found> found = find(id);
         String hash = found.map(here -> here.token().secretHash()).orElse("00".repeat(32));

@@ -15,20 +15,21 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A file that says who wrote it, and by a checksum whether somebody has changed it since.
+ * A generated file with a marker that names the generating command and holds a checksum, so that manual edits can be
+ * detected.
  *
- * @param content which has {@link #MARK} in it
+ * @param content the file's text, which must contain {@link #MARK}
  */
 public record ExportedFile(String name, String content) {
     private static final String AUTHOR = "Written by node-agent monitoring export";
     private static final String UNKNOWN = "0000000000000000";
-    /** As it is before the checksum is known. */
+    /** The marker, with a placeholder for the checksum. */
     static final String MARK = AUTHOR + " (" + UNKNOWN + ").";
 
     private static final Pattern MARKED = Pattern.compile(Pattern.quote(AUTHOR) + " \\(([0-9a-f]{16})\\)\\.");
     private static final int BYTES_MAX = 1 << 20;
 
-    /** One that comes with the program. */
+    /** Loads a file that is bundled as a classpath resource. */
     public static ExportedFile ofResource(String name) throws IOException {
         try (InputStream resource = ExportedFile.class.getResourceAsStream(name)) {
             if (resource == null) {
@@ -38,7 +39,11 @@ public record ExportedFile(String name, String content) {
         }
     }
 
-    /** @throws Refusal if a file of that name is somebody's work */
+    /**
+     * Checks that writing this file to {@code directory} would not overwrite a user's work.
+     *
+     * @throws Refusal if a file with this name exists and was not generated, or was edited afterwards
+     */
     public void requireReplaceable(Path directory) throws IOException {
         Path file = directory.resolve(name);
         if (Files.exists(file) && !isOurs(file)) {

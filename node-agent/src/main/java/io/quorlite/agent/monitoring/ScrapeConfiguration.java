@@ -7,33 +7,39 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A whole configuration of Prometheus for the nodes of one cluster. Pure.
+ * A complete Prometheus configuration that scrapes the nodes of one cluster. Pure.
  *
- * @param cluster what the cluster is called in it: a label of all its series, and in the job's name
- * @param tls null for nodes in plain text
+ * @param cluster the cluster's name, used as a label on all series and in the job name
+ * @param tls null if the nodes do not use TLS
  */
 public record ScrapeConfiguration(
         String cluster, List<Target> targets, @Nullable Tls tls) {
-    /** Strings of JSON are strings of YAML, whatever is in them. */
+    /** Quotes YAML strings: any JSON string is also a valid YAML string. */
     private static final Gson QUOTING = new GsonBuilder().disableHtmlEscaping().create();
 
     /**
-     * A node.
+     * A node to scrape.
      *
      * @param address host and port
-     * @param name what its series are told apart by
+     * @param name the value of the {@code instance} label
      */
     public record Target(String address, String name) {}
 
-    /** The files that Prometheus shows and believes. */
+    /** The CA certificate that Prometheus trusts, and its client certificate and key. */
     public record Tls(Path authority, Path certificate, Path key) {}
 
-    /** etcd's public rules and dashboard look for {@code etcd} in it. */
+    /**
+     * Returns the job name. It contains {@code etcd}, because etcd's published alert rules and dashboard match on that.
+     */
     public String job() {
         return "etcd-" + cluster;
     }
 
-    /** @param rules the name of the file of rules beside it */
+    /**
+     * Returns the configuration as YAML.
+     *
+     * @param rules the name of the rules file in the same directory
+     */
     public String text(String rules) {
         StringBuilder text = new StringBuilder("# " + ExportedFile.MARK + "\n")
                 .append("# To begin with: prometheus --config.file=THIS_FILE\n")

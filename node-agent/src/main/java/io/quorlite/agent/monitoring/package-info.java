@@ -1,4 +1,4 @@
-/** What Prometheus and Grafana need to watch a cluster, as files. */
+/** Generates the Prometheus and Grafana files for monitoring a cluster. */
 @NullMarked
 package io.quorlite.agent.monitoring;
 

@@ -16,14 +16,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logging to standard error, set up in code: reading an XML file costs a tenth of a second at each start. A node has the
- * level of its settings, below info with the engine's own words. A command says what it has to say by itself, so it logs errors only,
- * unless the environment's {@code NODE_AGENT_LOG_LEVEL} asks for more.
+ * Configures logging to standard error in code, because parsing an XML configuration adds 100 ms to each start. A node
+ * uses its configured log level; levels below INFO include SOFAJRaft's logs. CLI commands print their own output and so
+ * log only errors, unless {@code NODE_AGENT_LOG_LEVEL} sets another level.
  */
 public final class AgentLogging extends ContextAwareBase implements Configurator {
     /**
-     * gRPC logs by itself, through the JDK, and tells a stack trace for each stream that a client left with words unheard. Held here, as
-     * the JDK forgets the levels of loggers that nobody holds.
+     * The JDK logger on which gRPC prints a stack trace for each stream that a client abandons with unread messages. It
+     * is held in a field because the JDK discards unreferenced loggers along with their levels.
      */
     private static final java.util.logging.Logger LEFT_STREAMS =
             java.util.logging.Logger.getLogger("io.grpc.netty.shaded.io.grpc.netty.NettyServerHandler");
@@ -48,7 +48,7 @@ public final class AgentLogging extends ContextAwareBase implements Configurator
         }
     }
 
-    /** The form that is chosen at the moment. */
+    /** A layout that delegates to the currently selected format, text or JSON. */
     private static final class Form extends LayoutBase<ILoggingEvent> {
         private final LogLine text = new LogLine();
         private final LogObject json = new LogObject();
@@ -69,12 +69,12 @@ public final class AgentLogging extends ContextAwareBase implements Configurator
 
     private static final Form FORM = new Form();
 
-    /** Whether each line is to be an object of JSON. */
+    /** Returns whether the log format is JSON, one object per line. */
     public static boolean isStructured() {
         return FORM.structured;
     }
 
-    /** Why the node ends, or does not start. */
+    /** Logs the error with which the node exits or fails to start. */
     public static void lastWord(Refusal refusal, Throwable failure) {
         LoggerFactory.getLogger(RunningNode.class)
                 .atError()
@@ -85,20 +85,27 @@ public final class AgentLogging extends ContextAwareBase implements Configurator
     }
 
     /**
-     * Whose log this is, from now on; told in each object.
+     * Sets the node name and cluster ID that subsequent JSON log lines include.
      *
-     * @param cluster empty as long as it is not known
+     * @param cluster empty if not yet known
      */
     static void origin(String node, String cluster) {
         FORM.json.origin(node, cluster);
     }
 
-    /** @throws io.quorlite.agent.refusal.Refusal if the configuration's form is none */
+    /**
+     * Selects the configured log format.
+     *
+     * @throws io.quorlite.agent.refusal.Refusal if the configured format is invalid
+     */
     public static void setForm(Configuration configuration) {
         FORM.structured = configuration.isLogStructured();
     }
 
-    /** Keeps {@code log} in bounds where this process writes there, as it does in the background. */
+    /**
+     * Enables size-based rotation of {@code log} if this process's standard error is appended to that file, as it is
+     * for a background node.
+     */
     static void bound(Path log) {
         if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context
                 && context.getLogger("ROOT").getAppender(OUTPUT) instanceof Output output) {
@@ -126,7 +133,11 @@ public final class AgentLogging extends ContextAwareBase implements Configurator
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
     }
 
-    /** @throws io.quorlite.agent.refusal.Refusal if the configuration's level is none */
+    /**
+     * Applies the configured log level.
+     *
+     * @throws io.quorlite.agent.refusal.Refusal if the configured level is invalid
+     */
     static void setLevel(Configuration configuration) {
         Level level = Level.toLevel(configuration.logLevel());
         if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
@@ -136,7 +147,7 @@ public final class AgentLogging extends ContextAwareBase implements Configurator
 
     private static void setLevel(LoggerContext context, Level level) {
         context.getLogger("ROOT").setLevel(level);
-        // The engine reports every call to a member that is away as an error; our own lines tell the same story once.
+        // SOFAJRaft logs an error for every RPC to an unreachable member. Quorlite's own log reports the outage once.
         context.getLogger("io.quorlite.sofajraft").setLevel(level.isGreaterOrEqual(Level.INFO) ? Level.OFF : level);
         context.getLogger("io.grpc").setLevel(level.equals(Level.INFO) ? Level.WARN : level);
     }

@@ -7,8 +7,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compacts history that is not to be kept, while this member leads. Where a client compacts further, as a Kubernetes API
- * server does, there is nothing left to do. On a thread of its own.
+ * Compacts key history beyond the configured retention while this member is the leader. Does nothing if a client such
+ * as kube-apiserver has already compacted further. Runs on a background thread.
  */
 final class AutoCompaction implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AutoCompaction.class);
@@ -30,7 +30,7 @@ final class AutoCompaction implements AutoCloseable {
         return started;
     }
 
-    /** What holds from now on; its time begins anew. */
+    /** Sets a new retention. A change restarts the tracking of revision ages. */
     void retention(HistoryRetention changed) {
         if (!changed.equals(retention)) {
             retention = changed;

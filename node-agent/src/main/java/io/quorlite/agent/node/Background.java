@@ -23,36 +23,39 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node as a process in the background: it has a session of its own, so that a closed terminal does not end it, writes to the log in
- * its data directory, and is known by the process id there.
+ * Starts and stops a node as a background process. The process runs in its own session, so that closing the terminal
+ * does not kill it. It logs to a file in its data directory and is identified by the PID file there.
  */
 public final class Background {
-    /** The launcher's path, which it hands on itself. */
+    /** The system property in which the launcher script passes its own path. */
     private static final String LAUNCHER = "node.agent.launcher";
 
     private static final long LOOK_MILLIS = 25;
     private static final int LOG_LINES = 15;
-    /** Begins with a time, or goes on with a stack trace; what a process says last of why it ends does not. */
+    /**
+     * Matches ordinary log lines, which start with a timestamp or continue a stack trace. The process's final error
+     * message does not match.
+     */
     private static final Pattern LOG_LINE = Pattern.compile("^(\\d{4}-\\d\\d-\\d\\dT|\\s|$)");
 
     private static final String NOT_STARTED = "The node did not start";
     private static final Duration CALL = Duration.ofSeconds(5);
 
-    /** Knows of a start whether it has come to nothing. */
+    /** Detects that a node's start has failed. */
     @FunctionalInterface
     public interface Failure {
-        /** What to say of it; empty while it may come to something. */
+        /** Returns the error to report, or empty if the start may still succeed. */
         Optional<Refusal> found() throws IOException, InterruptedException;
     }
 
     private final DataFolder folder;
-    private long logBefore; // bytes that the log had when this one started a process
+    private long logBefore; // the log's size in bytes when this instance started the process
 
     public Background(DataFolder folder) {
         this.folder = folder;
     }
 
-    /** The process that has the data directory, if there is one. */
+    /** Returns the running process that holds the data directory, if any. */
     public Optional<ProcessHandle> process() throws IOException {
         if (!Files.exists(folder.pid())) {
             return Optional.empty();
@@ -66,7 +69,7 @@ public final class Background {
         }
     }
 
-    /** Ended ones that nobody has taken notice of still have an entry. */
+    /** Returns whether the process is alive and not a zombie, which {@code isAlive} would still report as alive. */
     private static boolean isRunning(ProcessHandle process) {
         if (!process.isAlive()) {
             return false;
@@ -75,11 +78,14 @@ public final class Background {
             String stat = Files.readString(Path.of("/proc", String.valueOf(process.pid()), "stat"));
             return !stat.substring(stat.lastIndexOf(')') + 1).startsWith(" Z");
         } catch (IOException e) {
-            return process.isAlive(); // no Linux, or gone in this moment
+            return process.isAlive(); // not Linux, or the process has just exited
         }
     }
 
-    /** All that can be told without a list of locks: a process id comes back some day for another program. */
+    /**
+     * Returns whether the process's command looks like a node. This is the fallback without {@code /proc/locks}; it is
+     * needed because a PID may be reused by another program.
+     */
     private static boolean mayBeAgent(long pid) {
         return ProcessHandle.of(pid)
                 .flatMap(process -> process.info().command())
@@ -88,18 +94,18 @@ public final class Background {
     }
 
     /**
-     * Makes sure that this account may start the node.
+     * Checks that the current user may start the node.
      *
-     * @throws Refusal if it is another's, which could not start it any more once this one has
+     * @throws Refusal if the data directory belongs to another user, who could then no longer start the node
      */
     public void requireOwner() throws IOException {
         DirectoryOwner.require(folder);
     }
 
     /**
-     * Starts the process and returns at once.
+     * Starts the node's process and returns without waiting.
      *
-     * @throws Refusal as {@link #requireOwner}
+     * @throws Refusal if the data directory belongs to another user
      */
     public Process start() throws IOException {
         Files.createDirectories(folder.root());
@@ -109,11 +115,11 @@ public final class Background {
     }
 
     /**
-     * Starts another program than this one.
+     * Starts the node with the given command line, for example to run another version.
      *
      * @param line the command, whose process becomes the node
-     * @param environment changes the variables that it has of this process
-     * @throws Refusal as {@link #requireOwner}
+     * @param environment modifies the environment variables inherited from this process
+     * @throws Refusal if the data directory belongs to another user
      */
     public Process start(List<String> line, Consumer<Map<String, String>> environment, Path directory)
             throws IOException {
@@ -143,7 +149,10 @@ public final class Background {
         return Optional.empty();
     }
 
-    /** The launcher; without one the JVM as this process has it. */
+    /**
+     * Returns the command that runs {@code node-agent}: the launcher script if there is one, otherwise this process's
+     * JVM and class path.
+     */
     public static List<String> launcher() {
         String launcher = System.getProperty(LAUNCHER);
         if (launcher != null) {
@@ -160,11 +169,11 @@ public final class Background {
     }
 
     /**
-     * Waits until the node serves, or at least answers.
+     * Waits until the node is ready, or only until its admin API responds.
      *
-     * @param process what {@link #start} returned; null for a process somebody else started
-     * @param serving whether it must serve; else it is enough that it runs
-     * @throws Refusal if it ends instead, with the last lines of its log, or takes longer than {@code limit}
+     * @param process the result of {@link #start}; null for a process that was started elsewhere
+     * @param serving true to wait until the node serves clients, false to wait only for a response
+     * @throws Refusal if the process exits (the message includes the end of its log) or {@code limit} elapses
      */
     public NodeStatus awaitReady(@Nullable Process process, boolean serving, Duration limit, Consumer<NodeStatus> seen)
             throws IOException, InterruptedException {
@@ -177,9 +186,9 @@ public final class Background {
     }
 
     /**
-     * The same of a node that somebody else started.
+     * Waits until a node that was started elsewhere, for example by a service manager, is ready or at least responds.
      *
-     * @param log where a person finds what it says
+     * @param log the location of the node's log, for error messages
      */
     public NodeStatus awaitReady(
             Failure failure, String log, boolean serving, Duration limit, Consumer<NodeStatus> seen)
@@ -215,10 +224,10 @@ public final class Background {
     }
 
     /**
-     * What to say of a start that came to nothing.
+     * Builds the error for a process that exited during startup.
      *
-     * @param lines what it said
-     * @param log where a person finds that
+     * @param lines the process's output
+     * @param log the location of the node's log, for the message
      */
     public static Refusal ended(int exitValue, List<String> lines, String log) {
         ExitCode exitCode = ExitCode.of(exitValue) == ExitCode.OK ? ExitCode.INTERNAL_ERROR : ExitCode.of(exitValue);
@@ -226,7 +235,8 @@ public final class Background {
         while (spoken > 0 && !LOG_LINE.matcher(lines.get(spoken - 1)).find()) {
             spoken--;
         }
-        // After a failure that is none of the known ones, what was logged before may say more.
+        // Report only the final message, except after an internal error, for which the preceding log lines may explain
+        // more.
         if (spoken < lines.size() && (spoken == 0 || exitCode != ExitCode.INTERNAL_ERROR)) {
             String words = String.join("\n", lines.subList(spoken, lines.size()));
             return new Refusal(
@@ -239,13 +249,14 @@ public final class Background {
                 exitCode, "START_FAILED", NOT_STARTED + ". The end of its log, " + log + ":\n" + end(lines), "");
     }
 
-    /** What the process that was started has said, whatever it wrote it with. */
+    /** Returns the log lines written since the process was started, with JSON lines converted to text. */
     private List<String> sinceStart() throws IOException {
         if (!Files.exists(folder.log())) {
             return List.of();
         }
         try (InputStream log = Files.newInputStream(folder.log())) {
-            log.skipNBytes(Files.size(folder.log()) < logBefore ? 0 : logBefore); // less where it began anew
+            // the log is shorter if it was rotated
+            log.skipNBytes(Files.size(folder.log()) < logBefore ? 0 : logBefore);
             return new String(log.readAllBytes(), StandardCharsets.UTF_8)
                     .lines()
                     .flatMap(line -> LogObject.text(line).lines())
@@ -253,7 +264,7 @@ public final class Background {
         }
     }
 
-    /** Without the frames of stack traces: who wants those looks there. */
+    /** Returns the last lines of the log, indented and without stack frames. */
     private static String end(List<String> lines) {
         List<String> words =
                 lines.stream().filter(line -> !line.startsWith("\t")).toList();
@@ -264,10 +275,10 @@ public final class Background {
     }
 
     /**
-     * Tells the process to stop in order and waits until it has.
+     * Sends SIGTERM for a graceful shutdown and waits for the process to exit.
      *
-     * @param waiting hears now and then that it takes time
-     * @return whether it has stopped within {@code limit}; false leaves it at stopping
+     * @param waiting called after three seconds of waiting and then every five seconds
+     * @return whether the process exited within {@code limit}; if not, it is left shutting down
      */
     public boolean stop(ProcessHandle process, Duration limit, Runnable waiting) throws InterruptedException {
         process.destroy();

@@ -13,12 +13,13 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * The log of a node in the background, which others have opened for it and which it cannot open anew: when it is full its end is copied to
- * {@code node.log.1}, in the place of the one before, and the file is emptied.
+ * Rotates the log of a background node by copy and truncate, because the parent process opened the file and the node
+ * cannot reopen it. If the log exceeds its size limit, it is copied to {@code node.log.1}, replacing the previous copy,
+ * and then emptied.
  */
 final class BoundedLog {
     static final long BYTES_MAX = 10 << 20;
-    private static final int APPENDING = 02000; // O_APPEND: whoever writes goes on at the new end
+    private static final int APPENDING = 02000; // O_APPEND: after a truncation, writes continue at the new end
 
     private final Path log;
     private final long bytesMax;
@@ -29,7 +30,10 @@ final class BoundedLog {
         this.bytesMax = bytesMax;
     }
 
-    /** Where this process's standard error is appended to {@code log}; empty for any other, and where that cannot be told. */
+    /**
+     * Returns a rotator for {@code log} if this process's standard error is appended to that file. Returns empty if it
+     * is not, or if that cannot be determined.
+     */
     static Optional<BoundedLog> ofStandardError(Path log) {
         Path descriptor = Path.of("/proc/self/fd/2");
         try {
@@ -49,7 +53,10 @@ final class BoundedLog {
                 .anyMatch(line -> (Integer.parseInt(line.substring(key.length()).strip(), 8) & APPENDING) != 0);
     }
 
-    /** To be called after each line, while nobody writes. Never fails: a log that cannot be kept in bounds is still one. */
+    /**
+     * Rotates the log if it is too large. Call after each line, while holding the appender's lock. Never throws: after
+     * an I/O error, logging continues without rotation.
+     */
     void wrote() {
         try {
             if (usable && Files.size(log) > bytesMax) {
@@ -70,13 +77,17 @@ final class BoundedLog {
         }
     }
 
-    /** False on a full disk, for instance, whose room is needed all the more. */
+    /**
+     * Copies the log to {@code node.log.1}. Returns false on failure, for example on a full disk; the caller truncates
+     * the log anyway to free space.
+     */
     private boolean isCopied(FileChannel full) {
         try (FileChannel before =
                 FileChannel.open(log.resolveSibling(log.getFileName() + ".1"), CREATE, WRITE, TRUNCATE_EXISTING)) {
             long size = full.size();
-            long position = size > 2 * bytesMax ? size - bytesMax : 0; // it may come from before there was a bound
-            while (position < full.size()) { // the JVM itself may write meanwhile
+            // a much larger log may predate the size limit: copy only its tail
+            long position = size > 2 * bytesMax ? size - bytesMax : 0;
+            while (position < full.size()) { // the JVM itself may append during the copy
                 position += full.transferTo(position, full.size() - position, before);
             }
             return true;
@@ -85,12 +96,12 @@ final class BoundedLog {
         }
     }
 
-    /** The last words, which may say why. */
+    /** Returns the tail of the log, which is preserved if the copy fails because it may show the cause. */
     private ByteBuffer end(FileChannel full) throws IOException {
         ByteBuffer end = ByteBuffer.allocate(Math.toIntExact(bytesMax / 16));
         long position = Math.max(0, full.size() - end.capacity());
         while (end.hasRemaining() && full.read(end, position + end.position()) > 0) {
-            // goes on where it is
+            // read until the buffer is full or the file ends
         }
         return end.flip();
     }

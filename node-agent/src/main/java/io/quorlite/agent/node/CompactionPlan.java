@@ -5,14 +5,16 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Which revision to compact to, from what it is told of time and revisions. Every member keeps one, so that a new leader
- * knows how old which revision is. Not thread-safe.
+ * Computes the revision to compact to from periodic samples of time and revision. Every member maintains a plan, so
+ * that a new leader already knows the age of each revision. Not thread-safe.
  */
 final class CompactionPlan {
     private static final Duration REVISIONS_LOOK = Duration.ofMinutes(5);
     private static final long PERIOD_MAX_NANOS = Duration.ofHours(1).toNanos();
 
-    /** Looks in a period: a revision is kept that much longer than asked for, at most. */
+    /**
+     * The number of polls per retention period. History is retained at most one poll interval longer than configured.
+     */
     private static final int LOOKS = 10;
 
     private record Seen(long nanos, long revision) {}
@@ -28,7 +30,7 @@ final class CompactionPlan {
         return retention.equals(HistoryRetention.ALL);
     }
 
-    /** How often {@link #due} is to be asked. */
+    /** Returns the interval at which to call {@link #due}. */
     Duration look() {
         return retention.time().isZero()
                 ? REVISIONS_LOOK
@@ -36,9 +38,9 @@ final class CompactionPlan {
     }
 
     /**
-     * The revision that history is not needed before, or 0 where all of it is.
+     * Records a sample and returns the revision to compact to, or 0 if no compaction is due.
      *
-     * @param revision the newest now
+     * @param revision the store's current revision
      */
     long due(long nowNanos, long revision) {
         if (retention.time().isZero()) {

@@ -7,17 +7,18 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Whether a process works on a data directory: whoever does holds the lock there. A file with its number may outlive it, and the number
- * goes to another program. Opens nothing, as the lock of this very process would go with that.
+ * Checks whether a process holds the lock of a data directory. The PID file alone is not reliable, because it can
+ * outlive the process and the PID can be reused. Never opens the lock file, because closing it would release this
+ * process's own POSIX lock.
  */
 final class DirectoryHolder {
     private static final Path LOCKS = Path.of("/proc/locks");
-    /** Those of {@code fcntl}, which a JVM takes. */
+    /** The lock type of {@code fcntl} locks, which the JVM uses. */
     private static final String KIND = "POSIX";
 
     private DirectoryHolder() {}
 
-    /** Whether it can be told on this host. */
+    /** Returns whether this host lists its file locks in {@code /proc/locks}. */
     static boolean isKnown() {
         return Files.isReadable(LOCKS);
     }
@@ -31,7 +32,10 @@ final class DirectoryHolder {
         return Files.readAllLines(LOCKS).stream().anyMatch(line -> isLock(line, pid, file)) || hasOpen(pid, lock);
     }
 
-    /** Such as {@code 1: POSIX  ADVISORY  WRITE 4711 fe:00:9986067 0 EOF}; with an arrow for who waits for one. */
+    /**
+     * Returns whether a line of {@code /proc/locks}, such as {@code 1: POSIX ADVISORY WRITE 4711 fe:00:9986067 0 EOF},
+     * shows that {@code pid} holds a lock on the file. Lines of waiting processes contain an arrow and do not match.
+     */
     static boolean isLock(String line, long pid, String file) {
         List<String> fields = List.of(line.strip().split("\\s+"));
         return fields.size() > 5
@@ -40,13 +44,16 @@ final class DirectoryHolder {
                 && fields.get(5).endsWith(file);
     }
 
-    /** Some file systems put other numbers of files into the list of locks than they tell. */
+    /**
+     * Returns whether the process has the lock file open. This fallback is for file systems whose inode numbers in
+     * {@code /proc/locks} differ from those that {@code stat} reports.
+     */
     private static boolean hasOpen(long pid, Path lock) throws IOException {
         Path real = lock.toRealPath();
         try (Stream<Path> descriptors = Files.list(Path.of("/proc", String.valueOf(pid), "fd"))) {
             return descriptors.anyMatch(descriptor -> isLinkTo(descriptor, real));
         } catch (IOException e) {
-            return false; // gone, or another account's
+            return false; // the process has exited or belongs to another user
         }
     }
 
@@ -54,7 +61,7 @@ final class DirectoryHolder {
         try {
             return Files.readSymbolicLink(link).equals(file);
         } catch (IOException e) {
-            return false; // closed meanwhile
+            return false; // the descriptor was closed in the meantime
         }
     }
 }

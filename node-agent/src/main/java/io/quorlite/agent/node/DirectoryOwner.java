@@ -10,13 +10,20 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Whose node it is. Root may run it, too, but leaves files there that the owner's account cannot open. */
+/**
+ * Checks which user owns a node's data directory. Root could run another user's node, but would leave files that the
+ * owner cannot open.
+ */
 final class DirectoryOwner {
     private static final String ACCOUNT = "unix:uid";
 
     private DirectoryOwner() {}
 
-    /** @throws Refusal if what {@code folder} has is another account's than this process's */
+    /**
+     * Checks that the current user owns the data in {@code folder}.
+     *
+     * @throws Refusal if another user owns the data
+     */
     static void require(DataFolder folder) throws IOException {
         Optional<String> another = another(folder);
         if (another.isPresent()) {
@@ -31,7 +38,10 @@ final class DirectoryOwner {
         }
     }
 
-    /** The account that has the data; empty where it is this process's, where there is none yet, and where it cannot be told. */
+    /**
+     * Returns the name of the data's owner if that is another user. Returns empty if the current user owns the data,
+     * there is no data yet, or the owner cannot be determined.
+     */
     static Optional<String> another(DataFolder folder) throws IOException {
         Path process = Path.of("/proc/self");
         Path data = Stream.of(folder.root().resolve("identity"), folder.config(), folder.root())

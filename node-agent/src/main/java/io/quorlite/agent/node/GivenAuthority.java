@@ -11,8 +11,8 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A CA that the user brought to {@code init}: in files of the node's until it is in the cluster's records, then nowhere
- * else.
+ * A CA that the user supplied to {@code init}. It is stored in files in {@code pki/} until it has been written to the
+ * cluster's system records; the files are then deleted.
  */
 public final class GivenAuthority {
     private static final String CERTIFICATE = "given-ca.crt";
@@ -20,7 +20,11 @@ public final class GivenAuthority {
 
     private GivenAuthority() {}
 
-    /** @throws CertificateException if it is not fit to sign */
+    /**
+     * Validates the CA and stores it in {@code pki/}.
+     *
+     * @throws CertificateException if the certificate and key cannot be used as a CA
+     */
     public static void store(DataFolder folder, String certificatePem, String keyPem)
             throws IOException, CertificateException {
         ClusterAuthority.load(certificatePem, keyPem, Instant.now());

@@ -4,17 +4,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sun.misc.Signal;
 
-/** SIGHUP, by which services are told that their files have changed; a JVM would end itself. */
+/** Handles SIGHUP, the conventional signal to reload configuration. By default the JVM would exit on SIGHUP. */
 final class HangUp {
     private static final Logger LOG = LoggerFactory.getLogger(HangUp.class);
 
     private HangUp() {}
 
-    /** Has {@code reaction} run at each, on a thread of the JVM. */
+    /** Registers {@code reaction} to run on a JVM signal thread for each SIGHUP. */
     static void on(Runnable reaction) {
         try {
             Signal.handle(new Signal("HUP"), signal -> reaction.run());
-        } catch (IllegalArgumentException e) { // with -Xrs, or where there is none
+        } catch (IllegalArgumentException e) { // the JVM runs with -Xrs, or the platform has no SIGHUP
             LOG.info("SIGHUP is not heard: {}", e.getMessage());
         }
     }

@@ -51,7 +51,11 @@ final class HeapPolicy {
 
     private long jumpNanos;
 
-    /** @param bytesMax the maximum size of the old generation */
+    /**
+     * Creates a policy from the first sample.
+     *
+     * @param bytesMax the maximum size of the old generation
+     */
     HeapPolicy(long bytesMax, Sample first) {
         this.bytesMax = bytesMax;
         this.last = first;

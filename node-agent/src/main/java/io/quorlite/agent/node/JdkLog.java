@@ -8,13 +8,13 @@ import java.util.logging.SimpleFormatter;
 import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
-/** Puts what libraries tell the JDK's logging into the log that all else is in. */
+/** A bridge that forwards {@code java.util.logging} records from libraries to SLF4J. */
 final class JdkLog extends Handler {
     private static final SimpleFormatter WORDS = new SimpleFormatter();
 
     private JdkLog() {}
 
-    /** From now on, in place of the JDK's own lines on standard error. */
+    /** Installs the bridge in place of the JDK's default handler, which writes to standard error. */
     static void join() {
         Logger root = Logger.getLogger("");
         for (Handler handler : root.getHandlers()) {

@@ -10,9 +10,10 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * What a newcomer was told of the cluster that lets it in; a file from its join until it is a member.
+ * The IDs that the cluster assigned to a joining node. They are stored in the file {@code joining} from admission until
+ * the node is a member.
  *
- * @param clusterId sixteen hexadecimal digits, as is {@code memberId}
+ * @param clusterId 16 hexadecimal digits, as is {@code memberId}
  */
 public record JoinTicket(String clusterId, String memberId) {
     private static final String FILE = "joining";
@@ -27,10 +28,11 @@ public record JoinTicket(String clusterId, String memberId) {
     }
 
     public void write(DataFolder folder) throws IOException {
-        DurableFile.replace(file(folder), Json.write(this) + "\n"); // half of one would stop every later attempt
+        // atomic: a partial file would block every later join attempt
+        DurableFile.replace(file(folder), Json.write(this) + "\n");
     }
 
-    /** The node is a member: from its next start on it needs no invitation. */
+    /** Deletes the ticket once the node is a member and no longer needs it to start. */
     public static void delete(DataFolder folder) throws IOException {
         Files.deleteIfExists(file(folder));
     }

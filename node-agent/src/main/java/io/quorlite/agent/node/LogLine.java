@@ -10,12 +10,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/** An event of the log as text for a person: a line, and the stack where something failed. */
+/** The human-readable log layout: one line per event, followed by the stack trace if there is one. */
 final class LogLine extends LayoutBase<ILoggingEvent> {
     static final String FRAMES_MAX = "12";
     static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSS'Z'", Locale.ROOT)
             .withZone(ZoneOffset.UTC);
-    /** Lines of a stack that are not the stack's own: a failure's message has them. */
+    /** Matches line breaks in a stack trace that come from an exception's message and not from its frames. */
     private static final Pattern STRAY_LINE = Pattern.compile("\n(?!\t|Wrapped by: |$)");
 
     private final ThrowableProxyConverter stack = new RootCauseFirstThrowableProxyConverter();

@@ -14,17 +14,17 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.event.KeyValuePair;
 
-/** An event of the log as an object of JSON on a line of its own, with the facts in it as fields. */
+/** The JSON log layout: one object per line, with the event's named values as fields. */
 final class LogObject extends LayoutBase<ILoggingEvent> {
     private static final String BEGIN = "{\"time\":";
-    /** A field of what a node says last of why it ends. */
+    /** The field that marks the node's final log entry, which gives the reason for exiting. */
     static final String EXIT_CODE = "exitCode";
 
-    /** Where an argument goes in a message, and what it is called there. */
+    /** Matches a placeholder in a log message, with its optional {@code name=} prefix. */
     private static final Pattern PLACE = Pattern.compile("(?:(\\w+)=)?\\{\\}");
 
     private final ThrowableProxyConverter stack = new RootCauseFirstThrowableProxyConverter();
-    /** What each line has: whose log this is. */
+    /** The node name and cluster ID, which every line includes. */
     private volatile Map<String, String> origin = Map.of();
 
     @Override
@@ -66,7 +66,7 @@ final class LogObject extends LayoutBase<ILoggingEvent> {
         return object.append("}\n").toString();
     }
 
-    /** What a message names itself, as {@code term={}} does. */
+    /** Adds a field for each named placeholder in the message, such as {@code term={}}. */
     private static void named(ILoggingEvent event, Map<String, Object> fields) {
         Object[] arguments = event.getArgumentArray();
         if (arguments == null || event.getMessage() == null) {
@@ -87,7 +87,7 @@ final class LogObject extends LayoutBase<ILoggingEvent> {
                 : LogText.quoted(LogText.shortened(value.toString(), LogText.MESSAGE_LENGTH_MAX));
     }
 
-    /** A line of a node's log for a person, whatever it was written as. */
+    /** Converts a JSON log line to readable text. Returns any other line unchanged. */
     static String text(String line) {
         if (!line.startsWith(BEGIN)) {
             return line;
@@ -101,7 +101,7 @@ final class LogObject extends LayoutBase<ILoggingEvent> {
                     : object.get("time").getAsString() + " "
                             + object.get("level").getAsString() + " " + message;
         } catch (JsonParseException | IllegalStateException | NullPointerException e) {
-            return line; // cut off when the process was killed, say
+            return line; // for example a line that was truncated when the process was killed
         }
     }
 }

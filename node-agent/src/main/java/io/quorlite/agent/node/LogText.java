@@ -1,8 +1,8 @@
 package io.quorlite.agent.node;
 
 /**
- * Text of the log. Names, paths and messages in it may be a stranger's: none of them begins a line that looks like the node's own, tells a
- * terminal what to do, or goes on for pages.
+ * Sanitizes log text, which may contain untrusted names, paths and messages. Prevents forged log lines, terminal escape
+ * sequences and excessively long output.
  */
 final class LogText {
     static final int MESSAGE_LENGTH_MAX = 4_000;
@@ -15,7 +15,11 @@ final class LogText {
         return more <= 0 ? text : text.substring(0, lengthMax) + "… (" + more + " more)";
     }
 
-    /** @param allowed of the characters that are none to be seen */
+    /**
+     * Replaces non-printable characters with Unicode escapes.
+     *
+     * @param allowed the non-printable characters to leave unchanged
+     */
     static String printable(String text, String allowed) {
         StringBuilder printable = new StringBuilder(text.length());
         text.codePoints().forEach(c -> {
@@ -28,7 +32,7 @@ final class LogText {
         return printable.toString();
     }
 
-    /** As a string of JSON, from which programs have it back as it was. */
+    /** Returns {@code text} as a quoted JSON string, with non-printable characters escaped losslessly. */
     static String quoted(String text) {
         StringBuilder quoted = new StringBuilder(text.length() + 2).append('"');
         text.codePoints().forEach(c -> {
@@ -48,7 +52,7 @@ final class LogText {
     private static boolean isSeen(int codePoint) {
         return switch (Character.getType(codePoint)) {
             case Character.CONTROL,
-                    Character.FORMAT, // also what turns the direction of writing
+                    Character.FORMAT, // includes bidirectional overrides
                     Character.LINE_SEPARATOR,
                     Character.PARAGRAPH_SEPARATOR,
                     Character.SURROGATE,

@@ -53,9 +53,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A running node: the datastore, its admin API and its etcd face. They start in this order, so that a node which still
- * waits for a leader can be asked how it is, and stop in the reverse one, so that no call reaches a store that is
- * closed.
+ * A running node: the datastore, the etcd API server, the admin API and their background tasks. The admin API does not
+ * wait for a leader, so a node without one can still report its status. Components stop in the reverse of their start
+ * order, so that no request reaches a closed store.
  */
 final class Node implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
@@ -82,7 +82,7 @@ final class Node implements AutoCloseable {
         this.parts = parts;
     }
 
-    /** Starts all parts; what was started is stopped again if one of them fails. */
+    /** Starts all components. If one fails to start, stops those that were already started. */
     static Node start(NodeSettings settings, Configuration configuration, Supplier<Configuration> again)
             throws IOException {
         Deque<AutoCloseable> parts = new ArrayDeque<>();
@@ -163,11 +163,11 @@ final class Node implements AutoCloseable {
             String domain = settings.failureDomain();
             opening(parts, Registration.start(store, known, domain.isEmpty() ? null : domain));
         }
-        admin.listen(folder.adminSocket()); // last: who can ask here finds everything started
+        admin.listen(folder.adminSocket()); // last, so that a reachable socket means everything has started
         return new Node(store, server, status, running, over, parts);
     }
 
-    /** By OpenTelemetry's names. */
+    /** Returns the OpenTelemetry resource attributes that identify this node. */
     private static Map<String, String> origin(LocalNode node) {
         return Map.of(
                 "service.name", "quorlite",
@@ -176,7 +176,7 @@ final class Node implements AutoCloseable {
                 "service.version", node.version());
     }
 
-    /** What can be changed while the node runs. */
+    /** Returns the settings that can change without a restart, each with the action that applies it. */
     private static Map<Key, Consumer<Configuration>> changeable(
             Datastore store, BackupKeeper keeper, AutoCompaction compaction, Path dataDirectory) {
         Map<Key, Consumer<Configuration>> changeable = new EnumMap<>(Key.class);
@@ -247,13 +247,13 @@ final class Node implements AutoCloseable {
             Files.deleteIfExists(folder.etcdSocket());
             config.listen(UnixDomainSocketAddress.of(folder.etcdSocket()));
         }
-        // The socket's permissions, and the certificates of those who run the cluster, say enough.
+        // No login is needed on the Unix socket, which file permissions protect, or with an admin or node certificate.
         return config.access(
                         new AccessConfig(settings.tokens(), AccessConfig.DEFAULT.bcryptCost(), EtcdCaller::of, true))
                 .build();
     }
 
-    /** Ends the process in order, once the answer to the one who asked for it is on its way. */
+    /** Exits the process gracefully after a short delay, which lets the response to the stop request be sent. */
     private static void exitSoon() {
         Thread exit = new Thread(
                 () -> {
@@ -273,12 +273,15 @@ final class Node implements AutoCloseable {
         return store;
     }
 
-    /** Completes with null at an orderly close, or exceptionally with why the node is to end. */
+    /**
+     * Returns a future that completes with null after a normal close, or exceptionally with the reason why the node
+     * must exit.
+     */
     CompletableFuture<?> ended() {
         return CompletableFuture.anyOf(store.terminated(), clusterOver);
     }
 
-    /** How the cluster stands; blocks until all members have answered, or have not within their time. */
+    /** Returns the cluster's status. Blocks until every member has responded or timed out. */
     ClusterStatus cluster() {
         return status.cluster();
     }
@@ -291,7 +294,7 @@ final class Node implements AutoCloseable {
         return server;
     }
 
-    /** Whether a linearizable read succeeds here within {@code millis}. */
+    /** Returns whether a linearizable read succeeds on this node within {@code millis}. */
     boolean isReady(long millis) throws InterruptedException {
         try {
             store.checkLinearizable().get(millis, TimeUnit.MILLISECONDS);

@@ -29,16 +29,16 @@ import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 
 /**
- * A node's settings, checked: what stands here can be started.
+ * A node's validated settings.
  *
- * @param secured whether it was initialised: mutual TLS on every TCP port, and a cluster it can grow into
- * @param pageOrigins whose web pages may use the etcd API from their readers' browsers
- * @param advertiseHost what others reach it at; of a secured node
- * @param peers the initial members of a static cluster in plain text; empty for a secured node, and for one of its own,
- * which
- *     opens no peer port
- * @param tokens how users of the etcd API are known once they have logged in
- * @param certificateLifetime of its certificates
+ * @param secured whether the node was set up by {@code init} or {@code join}: it uses mutual TLS on every TCP port, and
+ *     other nodes can join its cluster
+ * @param pageOrigins the CORS origins that may call the etcd API from a browser
+ * @param advertiseHost the host at which others reach a secured node
+ * @param peers the initial members of a static cluster without TLS; empty for a secured node, and for a standalone
+ *     node, which opens no peer port
+ * @param tokens the settings of the auth tokens that etcd API users receive at login
+ * @param certificateLifetime the validity period of the node's certificates
  */
 public record NodeSettings(
         String name,
@@ -67,31 +67,36 @@ public record NodeSettings(
     public static final int PEER_PORT = 2380;
     public static final int ADMIN_PORT = 2382;
 
-    /** Commands of the agent itself need some. */
+    /** The smallest allowed request size limit. The agent's own commands need this much. */
     private static final long REQUEST_BYTES_LEAST = 64 << 10;
 
-    /** Any member can pass on as much, whatever its own limit. */
+    /**
+     * The largest allowed request size limit. Every member can forward a request of this size, regardless of its own
+     * limit.
+     */
     private static final long REQUEST_BYTES_MOST = 10 << 20;
 
     private static final long OPERATIONS_MOST = 100_000;
 
-    /** As browsers name it: without a path. */
+    /** Matches {@code *} or an origin as browsers send it, without a path. */
     private static final Pattern ORIGIN = Pattern.compile("\\*|https?://[^/\\s]+");
 
     /**
-     * @param initialCluster the members of a static cluster, empty for none
-     * @throws Refusal where the settings contradict each other or would be unsafe
+     * Reads and validates the settings.
+     *
+     * @param initialCluster the members of a static cluster; empty for none
+     * @throws Refusal if the settings are invalid, contradictory or unsafe
      */
     public static NodeSettings of(
             Configuration config, Path dataDirectory, String initialCluster, String clusterToken) {
-        config.logLevel(); // must be one
+        config.logLevel(); // called only for validation
         config.isLogStructured();
         TraceSettings.of(config);
         HistoryRetention.of(config);
-        var unused = BackupSettings.of(config, dataDirectory); // as above
+        var unused = BackupSettings.of(config, dataDirectory); // called only for validation
         boolean secured = config.isSecured();
         String name = config.text(Key.NAME, () -> "default");
-        if (!new DataFolder(dataDirectory).hasData()) { // what is there already goes on
+        if (!new DataFolder(dataDirectory).hasData()) { // an existing node keeps its name, even an invalid one
             LeafIdentity.requireName(config.where(Key.NAME), name);
         }
         List<NamedPeer> peers = initialCluster.isBlank() ? List.of() : Addresses.parseCluster(initialCluster);
@@ -154,7 +159,10 @@ public record NodeSettings(
         return checked(config, key, config.text(key, () -> new PeerAddress(host, port).toString()));
     }
 
-    /** Refuses to serve plain text where others could read along. */
+    /**
+     * Parses a listen address. Without TLS, rejects any address that is not loopback, because traffic could be
+     * intercepted.
+     */
     private static PeerAddress checked(Configuration config, Key key, String text) {
         String option = config.get(key).origin().equals("default") ? key.option() : config.where(key);
         if (config.isSecured()) {
@@ -192,7 +200,7 @@ public record NodeSettings(
         return interval;
     }
 
-    /** 0 for none. */
+    /** Returns the SQL quota in bytes, or 0 for no quota. */
     static long sqlQuota(Configuration config) {
         return config.text(Key.SQL_QUOTA).strip().equals("0") ? 0 : config.size(Key.SQL_QUOTA);
     }
@@ -243,7 +251,10 @@ public record NodeSettings(
         }
     }
 
-    /** For all members, at a cluster's first node: who joins later need not be told. */
+    /**
+     * Stores the voter and standby targets cluster-wide. Called on the first node, so that nodes that join later need
+     * not configure them.
+     */
     void setTargets(Datastore store) throws IOException {
         try {
             store.roleTargets(targets).get(30, TimeUnit.SECONDS);
@@ -271,7 +282,7 @@ public record NodeSettings(
                 "https://" + new PeerAddress(advertiseHost, listenClient.get(0).port()));
     }
 
-    /** Of a member that begins a cluster which others join. */
+    /** Returns the datastore configuration for the first member of a new cluster that other nodes can join. */
     public DatastoreConfig firstMember() {
         return datastore().peerAdvertise(peerAdvertise()).build();
     }

@@ -21,18 +21,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a node from going on with a cluster that is over, see {@link Succession}: before it starts, when it neither
- * serves nor votes; and while it runs without a leader. What it has found out it remembers in a file. Where the old
- * cluster has a leader nothing is stopped, but told.
+ * Stops a node whose cluster was replaced by {@code recover force-single}; {@link Succession} detects the replacement.
+ * The check runs at startup, before the node serves or votes, and whenever the running node has no leader. A detected
+ * replacement is recorded in a marker file. If the old cluster still has a leader, the node keeps running and logs an
+ * error.
  */
 final class OldCluster implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(OldCluster.class);
     private static final String MARKER = "cluster-over";
     private static final long LOOK_MILLIS = 2_000;
-    /** Looks without a leader before others are asked why: an election is over by then. */
+    /**
+     * The number of consecutive polls without a leader before peers are checked. A normal election finishes within this
+     * time.
+     */
     private static final int LEADERLESS_LOOKS = 2;
 
-    /** A voter that its leader has not heard for this long is asked what became of it. */
+    /** The leader checks for a replacement cluster if a member has been unreachable for this long. */
     private static final long SILENT_MILLIS = 10_000;
 
     private static final int LOOKS_BETWEEN_WORDS = 30;
@@ -47,7 +51,7 @@ final class OldCluster implements AutoCloseable {
         return named;
     });
 
-    private Peers known; // from here on: of the thread alone
+    private Peers known; // this and the following fields are confined to the thread
     private int leaderless;
     private int looksToNextWord;
 
@@ -58,14 +62,14 @@ final class OldCluster implements AutoCloseable {
         this.known = known;
     }
 
-    /** What is remembered of a cluster that is over. */
+    /** The content of the marker file: the replaced cluster and its successor. */
     record Ended(String clusterId, Successor successor) {}
 
     /**
-     * To be called before the datastore is opened.
+     * Checks that the node's cluster has not been replaced. Call before opening the datastore.
      *
-     * @param self this node, as its certificate says
-     * @throws Refusal if its cluster is over
+     * @param self this node's identity, from its certificate
+     * @throws Refusal if the cluster was replaced by {@code recover force-single}
      */
     static void requireCurrent(DataFolder folder, LeafIdentity self, Succession succession)
             throws IOException, InterruptedException {
@@ -89,7 +93,7 @@ final class OldCluster implements AutoCloseable {
         return refusal(folder, ended);
     }
 
-    /** In one line: it is the last one of the log, which the command shows that started the node. */
+    /** Builds the error as a single line, because the command that started the node shows the log's last line. */
     private static Refusal refusal(DataFolder folder, Ended ended) {
         Successor successor = ended.successor();
         return new Refusal(
@@ -105,14 +109,14 @@ final class OldCluster implements AutoCloseable {
                 "");
     }
 
-    /** Begins to look after a running node. */
+    /** Starts the periodic check for a running node. */
     static OldCluster watch(DataFolder folder, Datastore store, Succession succession) throws IOException {
         OldCluster watch = new OldCluster(folder, store, succession, Peers.read(folder));
         var unused = watch.thread.scheduleWithFixedDelay(watch::lookAndLog, 0, LOOK_MILLIS, TimeUnit.MILLISECONDS);
         return watch;
     }
 
-    /** Fails with a {@link Refusal} when the node is to stop; never completes otherwise. */
+    /** Returns a future that fails with a {@link Refusal} if the node must stop, and otherwise never completes. */
     CompletableFuture<Void> over() {
         return over;
     }
@@ -145,7 +149,10 @@ final class OldCluster implements AutoCloseable {
         }
     }
 
-    /** This one works, and may have the newer writes: it is not for a machine to say which one ends. */
+    /**
+     * Logs an error if a replacement cluster exists while this cluster has a leader. This cluster may have the newer
+     * writes, so an operator must decide which one to keep.
+     */
     private void tellOfTwoClusters(Peers now) throws InterruptedException {
         boolean silent = store.membership().progress().stream()
                 .mapToLong(MemberProgress::silentMillis)

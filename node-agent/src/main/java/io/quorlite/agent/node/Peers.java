@@ -16,10 +16,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The other members whose word counts, as a file has them for a start: before its datastore is open, a node knows
- * nobody. Who was removed or revoked is not among them.
+ * The other trusted members of the cluster, cached in the file {@code peers} so that a starting node knows them before
+ * its datastore is open. Removed and revoked members are excluded.
  *
- * @param clusterId sixteen hexadecimal digits
+ * @param clusterId 16 hexadecimal digits
  */
 public record Peers(String clusterId, List<Peer> others) {
     private static final String FILE = "peers";
@@ -29,11 +29,11 @@ public record Peers(String clusterId, List<Peer> others) {
     }
 
     /**
-     * One of them.
+     * Another member of the cluster.
      *
-     * @param id sixteen hexadecimal digits
-     * @param peer where it talks to members
-     * @param admin where its admin API is; null where it has not said
+     * @param id the member ID, as 16 hexadecimal digits
+     * @param peer the member's peer address
+     * @param admin the member's admin API address; null if it has not registered one
      */
     public record Peer(
             String id, String name, String peer, @Nullable String admin) {}
@@ -60,13 +60,16 @@ public record Peers(String clusterId, List<Peer> others) {
                 NodeRecord.hex(member.id()), member.name(), member.peerAddress().toString(), admin);
     }
 
-    /** Nobody where there is no such file yet. */
+    /** Reads the file. Returns no peers if it does not exist yet. */
     static Peers read(DataFolder folder) throws IOException {
         Path file = folder.root().resolve(FILE);
         return Files.exists(file) ? Json.read(Files.readString(file), Peers.class) : new Peers("", List.of());
     }
 
-    /** For a node whose data cannot be asked; nobody where the file cannot be read either. */
+    /**
+     * Returns the last known peers, for a node whose datastore cannot be opened. Returns an empty list if the file is
+     * unreadable too.
+     */
     public static List<Member> lastKnown(DataFolder folder) {
         try {
             return read(folder).others.stream()

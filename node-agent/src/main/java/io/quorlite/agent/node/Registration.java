@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells the cluster what this node is like, until it knows: its admin address, its version, its failure domain. On a
- * thread of its own.
+ * Publishes this node's admin address, version and failure domain in the system records, retrying on a background
+ * thread until that succeeds.
  */
 final class Registration implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Registration.class);
@@ -37,7 +37,11 @@ final class Registration implements AutoCloseable {
         this.failureDomain = failureDomain;
     }
 
-    /** @param failureDomain null for none given, which leaves what the cluster knows */
+    /**
+     * Starts the registration thread.
+     *
+     * @param failureDomain null to leave the recorded failure domain unchanged
+     */
     static Registration start(Datastore store, NodeRecord nodeRecord, @Nullable String failureDomain) {
         Registration registration = new Registration(store, nodeRecord, failureDomain);
         registration.thread.setDaemon(true);
@@ -55,13 +59,13 @@ final class Registration implements AutoCloseable {
         }
     }
 
-    /** Whether the cluster has it now; false where it is to be tried again. */
+    /** Makes one registration attempt. Returns false if it should be retried. */
     private boolean isKnown() throws InterruptedException {
         SystemRecords records = store.system();
         long id = store.status().replication().memberId();
         boolean member = store.members().stream().anyMatch(one -> one.id() == id);
         if (!member) {
-            return store.terminated().isDone(); // not let in yet: nobody must know of it
+            return store.terminated().isDone(); // not a member yet, so it must not appear in the records
         }
         try {
             records.sync().get(CALL_SECONDS, TimeUnit.SECONDS);
@@ -78,7 +82,7 @@ final class Registration implements AutoCloseable {
         }
     }
 
-    /** Writes {@code value} unless it stands there; another writer in between means: look again. */
+    /** Writes {@code value} unless the record already has it. Returns false if a concurrent write conflicted. */
     private static boolean committed(SystemRecords records, String name, Bytes value)
             throws ExecutionException, TimeoutException, InterruptedException {
         Optional<SystemRecord> known = records.get(name);

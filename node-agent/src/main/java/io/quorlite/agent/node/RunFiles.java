@@ -9,7 +9,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 
-/** What is there while a node runs: the directory of its sockets, and the file with its process id. */
+/** The files that exist only while a node runs: its Unix sockets and its PID file. */
 final class RunFiles implements AutoCloseable {
     private final DataFolder folder;
 
@@ -17,7 +17,7 @@ final class RunFiles implements AutoCloseable {
         this.folder = folder;
     }
 
-    /** To be called once the data directory is this process's alone. */
+    /** Creates the run directory and the PID file. Call only after this process has locked the data directory. */
     static RunFiles create(DataFolder folder) throws IOException {
         Files.createDirectories(folder.run());
         Files.setPosixFilePermissions(folder.run(), PosixFilePermissions.fromString("rwxr-x---"));
@@ -29,7 +29,10 @@ final class RunFiles implements AutoCloseable {
         return new RunFiles(folder);
     }
 
-    /** In a directory that all may write to, somebody else may have been first. */
+    /**
+     * Creates a directory with mode 0700 and verifies its owner and mode. Its parent is world-writable, so another user
+     * may have created it first.
+     */
     private static void createPrivate(Path directory) throws IOException {
         if (!Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
             Files.createDirectory(

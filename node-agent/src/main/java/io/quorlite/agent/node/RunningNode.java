@@ -23,7 +23,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The process of a node in the foreground: from its start until it is told to stop, or stops by itself. */
+/** Runs a node in the foreground, from startup until it is told to stop or stops because of a failure. */
 public final class RunningNode {
     private static final Logger LOG = LoggerFactory.getLogger(RunningNode.class);
     private static final long LOOK_MILLIS = 20;
@@ -40,9 +40,9 @@ public final class RunningNode {
     }
 
     /**
-     * Blocks while the node runs.
+     * Starts the node and blocks until it stops.
      *
-     * @param again reads the settings once more, as SIGHUP and {@code config set} ask for
+     * @param again reloads the configuration, on SIGHUP and {@code config set}
      */
     public static ExitCode run(
             NodeSettings settings, Configuration configuration, Supplier<Configuration> again, PrintWriter out)
@@ -93,13 +93,14 @@ public final class RunningNode {
             ended.get();
             return ExitCode.OK;
         } catch (ExecutionException e) {
-            // The store has stopped itself and answers nothing any more: only the process is left to end.
+            // The store has stopped itself and rejects all requests, so the process only has to exit.
             if (e.getCause() instanceof RemovedFromClusterException removed) {
                 LOG.error("node {} stops: {}", settings.name(), removed.getMessage());
             } else if (e.getCause() instanceof Refusal refusal) {
                 LOG.error("node {} stops: {}", settings.name(), refusal.getMessage());
             } else if (e.getCause() instanceof DiskFullException) {
-                LOG.debug("node {} stops", settings.name(), e.getCause()); // the store has said so in one line
+                // the store has already logged a one-line error
+                LOG.debug("node {} stops", settings.name(), e.getCause());
             } else {
                 LOG.error("node {} stops", settings.name(), e.getCause());
             }
@@ -110,7 +111,7 @@ public final class RunningNode {
     }
 
     private void stopInOrder(CountDownLatch stopped) {
-        if (stopped.getCount() > 0) { // else it stopped by itself
+        if (stopped.getCount() > 0) { // otherwise the node has already stopped itself
             LOG.info("node {} stops", settings.name());
             node.store().handOver(HAND_OVER_MAX).join();
         }
@@ -118,8 +119,8 @@ public final class RunningNode {
     }
 
     /**
-     * Waits until a linearizable read succeeds here, and says now and then what for; false where the store stopped
-     * first.
+     * Waits until a linearizable read succeeds on this node, printing a status message every ten seconds. Returns false
+     * if the node stopped first.
      */
     private boolean awaitReady(CompletableFuture<?> ended) throws InterruptedException {
         long nextWordNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(3);
@@ -138,7 +139,7 @@ public final class RunningNode {
         return false;
     }
 
-    /** To who looks on; where only programs do, in their form. */
+    /** Prints a message to standard output, or logs it if the log format is JSON. */
     private void say(String words) {
         if (AgentLogging.isStructured()) {
             LOG.atInfo().log(words);

@@ -32,14 +32,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A node's certificates as its start needs them: made at a first start, read at all others. */
+/**
+ * Wires up a node's certificates and the components that depend on them. The certificates are created at the first
+ * start and loaded at later starts.
+ */
 final class Security implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Security.class);
 
     private final NodeSettings settings;
     private final DataFolder folder;
     private final NodeSecurity certificates;
-    private volatile @Nullable AuthorityRecords authorities; // once the datastore is there
+    private volatile @Nullable AuthorityRecords authorities; // null until the datastore is open
 
     private Security(NodeSettings settings, DataFolder folder, NodeSecurity certificates) {
         this.settings = settings;
@@ -54,8 +57,8 @@ final class Security implements AutoCloseable {
     }
 
     /**
-     * A recovery that made a new cluster of the data may have ended before it came to the certificates, which open the
-     * old one's ports.
+     * Moves the certificates aside if they belong to another cluster than the data. A recovery that created a new
+     * cluster may have been interrupted before replacing them, and they would still give access to the old cluster.
      */
     private static void setAsideAnothers(DataFolder folder, PkiDirectory directory) throws IOException {
         String data = folder.clusterId().orElse(null);
@@ -88,7 +91,11 @@ final class Security implements AutoCloseable {
                 List.of(settings.advertiseHost()), settings.certificateLifetime(), RenewalSettings.RENEW_AT);
     }
 
-    /** @throws Refusal if the cluster that this node has a certificate of is over */
+    /**
+     * Checks that the cluster named in this node's certificate has not been replaced.
+     *
+     * @throws Refusal if it was replaced by {@code recover force-single}
+     */
     void requireCurrentCluster() throws IOException {
         Optional<LeafIdentity> self = certificates.certificate().flatMap(LeafIdentity::of);
         if (self.isPresent()) {
@@ -101,7 +108,10 @@ final class Security implements AutoCloseable {
         }
     }
 
-    /** As between members, whom dates do not part: a node that was off for long has to learn of it all the more. */
+    /**
+     * Creates the check with the peer TLS identity, which tolerates expired certificates. A node that was down for a
+     * long time especially needs to detect a replacement.
+     */
     private Succession succession() {
         return new Succession(AdminServer.context(certificates.peerSecurity().identity()));
     }
@@ -110,7 +120,9 @@ final class Security implements AutoCloseable {
         return OldCluster.watch(folder, store, succession());
     }
 
-    /** Makes the cluster's certificates where there are none yet, and follows the cluster's records from now on. */
+    /**
+     * Creates the cluster's CA and certificates if they do not exist yet, then starts following the PKI system records.
+     */
     void begin(Datastore store) throws IOException {
         ClusterAuthority given = given();
         if (!certificates.directory().hasNode() || given != null && !NodeSecurity.isSignedBy(given, store.system())) {
@@ -124,7 +136,7 @@ final class Security implements AutoCloseable {
                 throw new IOException("the cluster's certificates cannot be made", e);
             }
         }
-        GivenAuthority.forget(folder); // also one that a start was cut short with
+        GivenAuthority.forget(folder); // also deletes files left by an interrupted start
         certificates.attach(store.system(), renewal());
         store.membership().clearWithMember(new Belongings(store.system(), InstantSource.system()));
         authorities = new AuthorityRecords(store.system());
@@ -142,7 +154,10 @@ final class Security implements AutoCloseable {
         return new SealingKeys(certificates.directory(), store.system());
     }
 
-    /** Lets newcomers in; the key that lets members sign must be here, which it is once {@link #begin} returned. */
+    /**
+     * Creates the component that admits joining nodes. It needs the key-encryption key, which exists once
+     * {@link #begin} has returned.
+     */
     Admissions admissions(Datastore store) throws IOException {
         Admissions.Settings admission =
                 new Admissions.Settings(store.status().clusterId(), Version.current(), settings.certificateLifetime());
@@ -165,7 +180,7 @@ final class Security implements AutoCloseable {
                 InstantSource.system());
     }
 
-    /** Goes on with a replacement of the authority while this node leads. */
+    /** Starts the task that advances a CA rotation while this node is the leader. */
     AuthorityRotation rotation(Datastore store) {
         AuthorityRotation rotation = new AuthorityRotation(
                 store.system(),
@@ -184,7 +199,7 @@ final class Security implements AutoCloseable {
                 .orElse(null);
     }
 
-    /** Who calls the admin port with this certificate. */
+    /** Identifies the admin API caller that presented this certificate. */
     Caller caller(X509Certificate certificate, String address) {
         String refusal = certificates.adminCheck().refusal(certificate, 0);
         LeafIdentity identity = LeafIdentity.of(certificate).orElse(null);

@@ -27,48 +27,59 @@ import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out whether a cluster is over because one of its members was made the only one of a new cluster. That member
- * keeps its id, its address and the authority of the old cluster. So the proof is a TLS handshake where the old cluster
- * knows the member: whoever answers there has the key of a certificate which that authority has issued for this very
- * member, in another cluster. The new cluster sends nothing, and nothing that is sent to a node makes it believe this:
- * it asks itself, and only members that are neither removed nor revoked.
+ * Detects whether a cluster was replaced because {@code recover force-single} made one of its members the only member
+ * of a new cluster. That member keeps its ID, its address and the old cluster's CA. The proof is therefore a TLS
+ * handshake at the member's known address, in which it presents a certificate from that CA with the same member ID and
+ * a different cluster ID. No incoming message can trigger this conclusion: the node itself connects, and only to
+ * members that are neither removed nor revoked.
  *
- * <p>Even so it counts for nothing while the old cluster has a leader: then there are two clusters, and which is to go
- * on is for a person to say. Blocks for seconds at most. Thread-safe.
+ * <p>A successor is ignored while the old cluster has a leader. Two clusters then exist, and an operator must choose
+ * one. Methods block for some seconds at most. Thread-safe.
  */
 final class Succession {
     private static final Duration CALL = Duration.ofMillis(1_500);
     /**
-     * Who listens at all is given more time: it may have much to do, and its answer decides whether this node votes.
+     * The handshake timeout. It is longer than the connect timeout because the peer may be busy, and its response
+     * decides whether this node votes.
      */
     private static final Duration HANDSHAKE = Duration.ofSeconds(5);
 
-    /** Asked only where a successor was found: then patience is what keeps a cluster alive that works and is busy. */
+    /**
+     * The timeout for asking peers for their leader, which happens only after a successor was found. It is long so that
+     * a busy but healthy cluster is not stopped.
+     */
     private static final Duration LEADER_QUESTION = Duration.ofSeconds(15);
 
     private static final int THREADS_MAX = 8;
 
     private final SSLContext tls;
 
-    /** @param tls with this node's certificate, believing its cluster's authorities */
+    /**
+     * Creates the check.
+     *
+     * @param tls a context that presents this node's certificate and trusts its cluster's CAs
+     */
     Succession(SSLContext tls) {
         this.tls = tls;
     }
 
     /**
-     * The member that has gone on alone.
+     * The member that formed a new single-node cluster.
      *
-     * @param clusterId the one that it is now; sixteen hexadecimal digits
+     * @param clusterId the new cluster's ID, as 16 hexadecimal digits
      */
     record Successor(String name, String address, String clusterId) {}
 
-    /** Empty where the old cluster may go on, as far as this node can see. */
+    /**
+     * Returns the member that replaced the old cluster. Returns empty if no reachable peer did, or if the old cluster
+     * still has a leader.
+     */
     Optional<Successor> find(Peers peers) throws InterruptedException {
         List<Successor> found = each(peers.others(), peer -> ask(peer, peers.clusterId()));
         return found.isEmpty() || hasLeader(peers) ? Optional.empty() : Optional.of(found.get(0));
     }
 
-    /** The same whether or not the old cluster has a leader. */
+    /** Returns a peer that has formed a new cluster, whether or not the old cluster has a leader. */
     Optional<Successor> besides(Peers peers) throws InterruptedException {
         return each(peers.others(), peer -> ask(peer, peers.clusterId())).stream()
                 .findFirst();
@@ -89,7 +100,10 @@ final class Succession {
         }
     }
 
-    /** What a verified certificate proves. Pure. */
+    /**
+     * Returns the successor if the verified certificate names the expected member in a different cluster, otherwise
+     * null. Pure.
+     */
     static @Nullable Successor successor(X509Certificate certificate, Peer asked, String clusterId) {
         LeafIdentity shown = LeafIdentity.of(certificate).orElse(null);
         if (shown == null
@@ -119,7 +133,7 @@ final class Succession {
         @Nullable T ask(Peer peer) throws IOException;
     }
 
-    /** What those say that answer, all asked at the same time. */
+    /** Queries all peers in parallel and returns the non-null results. */
     private static <T> List<T> each(List<Peer> peers, Question<T> question) throws InterruptedException {
         if (peers.isEmpty()) {
             return List.of();
@@ -146,7 +160,7 @@ final class Succession {
         try {
             return question.ask(peer);
         } catch (IOException | Refusal e) {
-            return null; // it is not there, or has nothing to prove it by
+            return null; // the peer is unreachable or has no trusted certificate
         }
     }
 

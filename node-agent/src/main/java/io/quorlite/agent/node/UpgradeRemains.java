@@ -10,18 +10,18 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What was kept to go back to an older program: of no use any more once the cluster has a later version. */
+/** Deletes the rollback files of an upgrade, which are useless once the cluster version has been raised. */
 final class UpgradeRemains {
     private static final Logger LOG = LoggerFactory.getLogger(UpgradeRemains.class);
 
     private UpgradeRemains() {}
 
-    /** Deletes it when the upgrade is finalized. */
+    /** Registers a listener that deletes the upgrade directory when the upgrade is finalized. */
     static void endWith(Datastore store, DataFolder folder) {
         store.version().listen(() -> {
             LOG.info("the cluster is of version {} now", store.version().current());
             Thread deletion =
-                    new Thread(() -> delete(folder.upgrade()), "upgrade-end"); // who tells of it must not wait
+                    new Thread(() -> delete(folder.upgrade()), "upgrade-end"); // the listener's caller must not block
             deletion.setDaemon(true);
             deletion.start();
         });

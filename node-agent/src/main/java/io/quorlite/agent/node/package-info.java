@@ -1,4 +1,7 @@
-/** A node as a process: its directory, its parts in the order they start and stop, and its life in the background. */
+/**
+ * The node process: its data directory, the startup and shutdown order of its components, and running it in the
+ * background.
+ */
 @NullMarked
 package io.quorlite.agent.node;
 

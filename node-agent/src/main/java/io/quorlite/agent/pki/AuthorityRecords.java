@@ -21,8 +21,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the cluster keeps of certificates in its records: its authorities with their sealed keys, what they issued, and
- * what was revoked. Reads are this member's and may lag. Thread-safe.
+ * Access to the PKI system records: the cluster's CAs with their encrypted private keys, and the certificates that they
+ * issued. Reads are local to this member and may be stale. Thread-safe.
  */
 public final class AuthorityRecords {
     static final String AUTHORITIES = "pki/ca/";
@@ -33,20 +33,20 @@ public final class AuthorityRecords {
         this.records = records;
     }
 
-    /** What an authority is good for. */
+    /** The role of a recorded CA. */
     enum State {
-        /** Believed, and signs. One authority at a time. */
+        /** Trusted, and issues certificates. Only one CA is in this state at a time. */
         SIGNS,
-        /** Believed: it is to sign next, or has signed before. */
+        /** Trusted only: the next or the previous signing CA during a rotation. */
         BELIEVED
     }
 
     /**
-     * An authority; the record {@code pki/ca/<pin>}.
+     * A CA, stored in the record {@code pki/ca/<pin>}.
      *
-     * @param certificate PEM
-     * @param sealedKey Base64 of what {@link SealedKey} made
-     * @param shares of the key that opens it, by member id; null but while authorities are being exchanged
+     * @param certificate the CA's certificate, in PEM
+     * @param sealedKey the CA's private key as encrypted by {@link SealedKey}, in Base64
+     * @param shares the key-encryption key, encrypted for each member, by member ID; null except during a CA rotation
      */
     record Authority(
             String certificate,
@@ -112,7 +112,10 @@ public final class AuthorityRecords {
         return AUTHORITIES + pin.hex();
     }
 
-    /** Everybody believed, the one that signs first; empty where nothing has come here yet. */
+    /**
+     * Returns the certificates of all trusted CAs, the signing CA first. Empty if the records have not reached this
+     * member yet.
+     */
     public List<X509Certificate> believed() {
         List<X509Certificate> believed = new ArrayList<>();
         for (SystemRecord found : records.list(AUTHORITIES)) {
@@ -122,12 +125,12 @@ public final class AuthorityRecords {
         return believed;
     }
 
-    /** What tells the authorities that are believed apart, in no certain form. */
+    /** Returns an opaque identifier for each trusted CA. */
     public Set<String> names() {
         return records.list(AUTHORITIES).stream().map(SystemRecord::name).collect(Collectors.toUnmodifiableSet());
     }
 
-    /** The pin of the authority that signs now. */
+    /** Returns the pin of the current signing CA. */
     public Optional<SpkiPin> signingPin() {
         return signingRecord().map(authority -> SpkiPin.of(authority.parsed()));
     }
@@ -140,9 +143,9 @@ public final class AuthorityRecords {
     }
 
     /**
-     * The authority that signs, with its key.
+     * Returns the signing CA with its decrypted private key.
      *
-     * @throws CertificateException if there is none here yet, or {@code kek} does not open its key
+     * @throws CertificateException if this member has no CA record yet, or {@code kek} does not decrypt the key
      */
     public ClusterAuthority signing(KeyEncryptionKey kek) throws CertificateException {
         return signingRecord()
@@ -151,7 +154,7 @@ public final class AuthorityRecords {
                 .open(kek);
     }
 
-    /** Whether there is an authority that signs, and {@code kek} opens its key. */
+    /** Returns whether a signing CA exists and {@code kek} decrypts its private key. */
     boolean isOpenedBy(KeyEncryptionKey kek) {
         try {
             var unused = signing(kek);
@@ -161,7 +164,10 @@ public final class AuthorityRecords {
         }
     }
 
-    /** A certificate that is good once {@code remembered} was committed. */
+    /**
+     * A newly issued certificate chain. It may be used only after the record change {@code remembered} has been
+     * committed.
+     */
     public record Issue(List<X509Certificate> chain, SystemTxn.Change remembered) {
         public Issue {
             chain = List.copyOf(chain);
@@ -169,9 +175,10 @@ public final class AuthorityRecords {
     }
 
     /**
-     * Signs a certificate for the holder of {@code key}; the authority's own follows it in the chain.
+     * Issues a certificate for {@code key} from the signing CA. The chain holds the new certificate, then the CA's.
      *
-     * @param keptBy the member in whose directory the key lies, so that it is revoked with that member
+     * @param keptBy the member whose directory stores the private key; revoking that member also revokes the
+     *     certificate
      */
     public Issue issue(
             KeyEncryptionKey kek,
@@ -213,7 +220,7 @@ public final class AuthorityRecords {
                         .remembered());
     }
 
-    /** The member in whose directory the key of a certificate lies; empty where that is not known. */
+    /** Returns the ID of the member whose directory stores the certificate's private key, or empty if unknown. */
     public OptionalLong keeperOf(X509Certificate certificate) {
         String keptBy = records.get(IssuedCertificate.RECORDS + DenyList.serial(certificate))
                 .map(found -> RecordJson.read(found, IssuedCertificate.class).keptBy())
@@ -221,7 +228,7 @@ public final class AuthorityRecords {
         return keptBy == null ? OptionalLong.empty() : OptionalLong.of(Long.parseUnsignedLong(keptBy, 16));
     }
 
-    /** Of {@link #issued} what has not ended, by its date or with its authority. */
+    /** Returns the {@link #issued} certificates that have not expired and whose CA is still trusted. */
     public List<IssuedCertificate> standing(Instant now) {
         Set<String> believed = believed().stream()
                 .map(authority -> SpkiPin.of(authority).toString())
@@ -231,7 +238,7 @@ public final class AuthorityRecords {
                 .toList();
     }
 
-    /** What was issued and is not forgotten yet, by serial number. */
+    /** Returns all issued certificates that are still recorded, ordered by serial number. */
     public List<IssuedCertificate> issued() {
         return records.list(IssuedCertificate.RECORDS).stream()
                 .map(found -> RecordJson.read(found, IssuedCertificate.class))

@@ -30,18 +30,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replaces the cluster's authority without a moment in which members do not believe each other:
+ * Rotates the cluster's CA so that members trust each other throughout:
  *
  * <pre>
- * BELIEVE   the next CA is recorded, and each member trusts both    until all members confirm that
- *           the next CA issues client and admin certificates        for the grace period, in which clients get the new files
- * REISSUE   the next CA issues node certificates too                until all members have one
+ * BELIEVE   the next CA is recorded, and each member trusts both            until all members confirm that
+ *           the next CA issues client and admin certificates                for the grace period, in which clients get
+ * the new files
+ * REISSUE   the next CA issues node certificates too                        until all members have one
  * (done)    the old CA is dropped
  * </pre>
  *
- * To undo is to go to REISSUE with the two exchanged, from either phase. The leader makes the steps, on a thread of its own; each is one
- * transaction under the condition that nothing has changed since it was read. A member that is down holds the rotation up, as it
- * would not know the others afterwards. Thread-safe.
+ * An undo, from either phase, swaps the two CAs and enters REISSUE. The leader advances the rotation on a background
+ * thread. Each
+ * step is one transaction, conditional on the records being unchanged since they were read. A member that is down
+ * blocks the
+ * rotation, because it would not trust the other members afterwards. Thread-safe.
  */
 public final class AuthorityRotation implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AuthorityRotation.class);
@@ -73,20 +76,20 @@ public final class AuthorityRotation implements AutoCloseable {
         });
     }
 
-    /** How far a rotation is. */
+    /** The phase of a CA rotation. */
     public enum Phase {
         BELIEVE,
         REISSUE
     }
 
     /**
-     * A rotation under way; the record {@code pki/rotation}.
+     * A rotation in progress, stored in the record {@code pki/rotation}.
      *
-     * @param from the pin of the authority that will be dropped
-     * @param to the pin of the one that stays
-     * @param dropAfter seconds; the old one is not dropped before
-     * @param undone whether {@code to} is the authority that there was before
-     * @param trusted whether all members trust {@code to}, so that the grace period runs
+     * @param from the pin of the CA that will be dropped
+     * @param to the pin of the CA that will remain
+     * @param dropAfter the earliest time at which the old CA is dropped, in seconds since the epoch
+     * @param undone whether the rotation was reversed, so that {@code to} is the original CA
+     * @param trusted whether all members trust {@code to}, which starts the grace period
      */
     record Rotation(
             Phase phase, String from, String to, long startedAt, long dropAfter, boolean undone, boolean trusted) {
@@ -105,10 +108,11 @@ public final class AuthorityRotation implements AutoCloseable {
     }
 
     /**
-     * How far it is, for people.
+     * The progress of a rotation, for display.
      *
-     * @param waitingFor the names of the members that have not done their part yet
-     * @param dropAfter until when clients with the old files work at least, in seconds since 1970
+     * @param waitingFor the names of the members that have not completed the current phase
+     * @param dropAfter the time until which clients' old certificates are guaranteed to work, in seconds since the
+     *     epoch
      * @param clientFilesReady whether the members issue client certificates from the next CA
      */
     public record Progress(
@@ -125,17 +129,17 @@ public final class AuthorityRotation implements AutoCloseable {
         }
     }
 
-    /** Makes steps as they become possible, while this member leads. */
+    /** Starts the background thread that advances a rotation while this member is the leader. */
     public void begin() {
         var unused = thread.scheduleWithFixedDelay(this::stepAndLog, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /**
-     * Starts a rotation. Blocks until that is recorded.
+     * Starts a rotation and blocks until it is recorded.
      *
-     * @param next the authority that the user brought; null to make one
-     * @param keepOld how long the old one is believed at least, for clients that have to be given new certificates
-     * @throws IllegalStateException if one is under way
+     * @param next a CA supplied by the user; null to generate one
+     * @param keepOld the minimum time for which the old CA stays trusted, so that clients can get new certificates
+     * @throws IllegalStateException if a rotation is already in progress
      */
     public void start(@Nullable ClusterAuthority next, long clusterId, Duration keepOld)
             throws IOException, CertificateException {
@@ -154,7 +158,7 @@ public final class AuthorityRotation implements AutoCloseable {
         }
         long now = clock.instant().getEpochSecond();
         X509Certificate oldCa = authority(AuthorityRecords.recordName(old)).parsed();
-        // Old files are of no use to clients while the old CA is not valid.
+        // Limit the grace period to the old CA's validity: clients cannot use their old certificates outside it.
         long validFor = oldCa.getNotBefore().toInstant().getEpochSecond() > now
                 ? 0
                 : oldCa.getNotAfter().toInstant().getEpochSecond() - now;
@@ -176,9 +180,10 @@ public final class AuthorityRotation implements AutoCloseable {
     }
 
     /**
-     * Goes back to the authority that there was before; undone again, goes on. Blocks until that is recorded.
+     * Reverses the rotation in progress, back to the previous CA. A second undo resumes the original rotation. Blocks
+     * until the change is recorded.
      *
-     * @throws IllegalStateException if no rotation is under way, which one that is done is not
+     * @throws IllegalStateException if no rotation is in progress; a completed rotation cannot be undone
      */
     public void undo() throws IOException {
         Waits.get(records.sync(), "reading the cluster's records");
@@ -193,7 +198,10 @@ public final class AuthorityRotation implements AutoCloseable {
         LOG.info("the replacement of {} by {} is undone", rotation.from(), rotation.to());
     }
 
-    /** The members that are given the new keys: one that was revoked may be in a thief's hands. */
+    /**
+     * Returns the members that receive the new key-encryption key. Revoked members are excluded because they may be
+     * compromised.
+     */
     private Set<Long> believedMembers() {
         return members.all().stream()
                 .map(Member::id)
@@ -245,7 +253,7 @@ public final class AuthorityRotation implements AutoCloseable {
         }
     }
 
-    /** Makes the step that is due, if any. */
+    /** Performs the next rotation step if one is due and this member is the leader. */
     void look() throws IOException {
         SystemRecord found = records.get(RECORD).orElse(null);
         if (found == null || !leads.getAsBoolean()) {
@@ -282,7 +290,10 @@ public final class AuthorityRotation implements AutoCloseable {
         }
     }
 
-    /** Has {@code next.to} sign, and the other one go or be only believed. */
+    /**
+     * Builds the transaction that makes {@code next.to} the signing CA. The other CA is deleted if {@code last} is set
+     * and otherwise stays trusted.
+     */
     private SystemTxn step(SystemRecord found, Rotation next, boolean last) {
         String from = AuthorityRecords.recordName(SpkiPin.parse(next.from()));
         String to = AuthorityRecords.recordName(SpkiPin.parse(next.to()));
@@ -293,7 +304,8 @@ public final class AuthorityRotation implements AutoCloseable {
         changes.add(
                 new Change(from, last ? null : RecordJson.write(authority(from).in(State.BELIEVED))));
         Authority signs = authority(to).in(State.SIGNS);
-        changes.add(new Change(to, RecordJson.write(last ? signs.with(null) : signs))); // all have its key by then
+        // in the last step all members have the key, so drop the shares
+        changes.add(new Change(to, RecordJson.write(last ? signs.with(null) : signs)));
         return new SystemTxn(conditions, changes);
     }
 

@@ -17,8 +17,8 @@ import org.bouncycastle.pkcs.jcajce.JcaPKCS10CertificationRequest;
 import org.bouncycastle.pkcs.jcajce.JcaPKCS10CertificationRequestBuilder;
 
 /**
- * Requests for a certificate (PKCS#10): how a node shows that it has the private key that it keeps to itself. What the
- * certificate will say is not the request's to decide, so nothing but the key is taken from it.
+ * Creates and verifies PKCS#10 certificate signing requests, with which a node proves that it holds a private key
+ * without revealing it. Only the public key is taken from a request; the issuer decides the rest of the certificate.
  */
 public final class CertificateRequests {
     private static final int BYTES_MAX = 8 << 10;
@@ -26,7 +26,7 @@ public final class CertificateRequests {
 
     private CertificateRequests() {}
 
-    /** The request of whoever has {@code keys}, DER. */
+    /** Returns a DER-encoded request signed with {@code keys}. */
     public static byte[] create(KeyPair keys, String name) throws CertificateException {
         try {
             return new JcaPKCS10CertificationRequestBuilder(
@@ -42,9 +42,10 @@ public final class CertificateRequests {
     }
 
     /**
-     * The key of a request whose sender has its private half.
+     * Verifies a request's self-signature and returns its public key.
      *
-     * @throws CertificateException if it is no request, not signed by its key, or the key is not an EC key of 256 bits
+     * @throws CertificateException if the request is malformed, is not signed by its own key, or the key is not a
+     *     256-bit EC key
      */
     public static PublicKey verifiedKey(byte[] request) throws CertificateException {
         if (request.length > BYTES_MAX) {

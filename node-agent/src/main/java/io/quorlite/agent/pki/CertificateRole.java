@@ -4,13 +4,13 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
 
-/** What the holder of a certificate is to the cluster; it stands in the certificate's OU and URI. */
+/** The role of a certificate's holder in the cluster, encoded in the certificate's OU and SAN URI. */
 public enum CertificateRole {
-    /** A member: on every port. */
+    /** A cluster member, accepted on every port. */
     NODE,
-    /** Whoever uses the etcd API, an API server for instance. */
+    /** A client of the etcd API, such as kube-apiserver. */
     CLIENT,
-    /** Whoever runs the cluster: the etcd API and the admin port. */
+    /** An operator, accepted by the etcd API and the admin port. */
     ADMIN;
 
     public String word() {

@@ -12,8 +12,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets holders of certificates of this cluster and of some roles through: what the etcd and the admin port ask.
- * Thread-safe.
+ * The client certificate check of the etcd and admin ports. Accepts unrevoked certificates of this cluster that have an
+ * allowed role. Thread-safe.
  */
 public final class ClientCheck implements CertificateCheck {
     private static final Duration OUTLIVES = PeerIdentityCheck.OUTLIVES;
@@ -30,12 +30,12 @@ public final class ClientCheck implements CertificateCheck {
         this.clock = clock;
     }
 
-    /** For the etcd port: every role. */
+    /** Returns the check for the etcd port, which accepts every role. */
     public static ClientCheck etcd(LongSupplier clusterId, DenyList denyList, InstantSource clock) {
         return new ClientCheck(clusterId, EnumSet.allOf(CertificateRole.class), denyList, clock);
     }
 
-    /** For the admin port: administrators and nodes. */
+    /** Returns the check for the admin port, which accepts admin and node certificates. */
     public static ClientCheck admin(LongSupplier clusterId, DenyList denyList, InstantSource clock) {
         return new ClientCheck(clusterId, EnumSet.of(CertificateRole.ADMIN, CertificateRole.NODE), denyList, clock);
     }
@@ -57,7 +57,7 @@ public final class ClientCheck implements CertificateCheck {
         if (denyList.denies(certificate, identity)) {
             return "its certificate was revoked";
         }
-        // A handshake takes none whose time is over; a connection may end an hour after its certificate did.
+        // The handshake rejects expired certificates. An established connection may outlive its certificate by an hour.
         Instant end = certificate.getNotAfter().toInstant();
         return clock.instant().isAfter(end.plus(OUTLIVES)) ? "its certificate expired at " + end : null;
     }

@@ -5,9 +5,7 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Objects;
 
-/**
- * A private key and the certificates that go with it, its own first, its authority's last. Immutable.
- */
+/** A private key and its certificate chain, with the leaf first and the CA last. Immutable. */
 public record Credentials(PrivateKey key, List<X509Certificate> chain) {
     public Credentials {
         Objects.requireNonNull(key);
@@ -21,7 +19,7 @@ public record Credentials(PrivateKey key, List<X509Certificate> chain) {
         return chain.get(0);
     }
 
-    /** Without the key. */
+    /** Returns a description that omits the private key. */
     @Override
     public String toString() {
         return "credentials of " + certificate().getSubjectX500Principal();

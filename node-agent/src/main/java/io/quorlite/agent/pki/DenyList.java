@@ -7,14 +7,14 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Certificates and members that are not believed any more although their certificates are valid. It follows the
- * cluster's records once {@link #follow} was called; before, it is what it was given. Thread-safe, and asking it takes
+ * The revocation list: certificates and members that are no longer trusted even though their certificates have not
+ * expired. It is empty until {@link #follow} is called and then mirrors the system records. Thread-safe; lookups take
  * no lock.
  */
 public final class DenyList {
     /**
-     * Of records named after a certificate's serial number in hexadecimal digits, or after {@link #MEMBER} and a
-     * member's id.
+     * The prefix of revocation records. It is followed by a certificate's hexadecimal serial number, or by
+     * {@link #MEMBER} and a member ID.
      */
     static final String RECORDS = "pki/revoked/";
 
@@ -22,7 +22,7 @@ public final class DenyList {
 
     private volatile Set<String> denied = Set.of();
 
-    /** Takes over what the records say, now and after each change. */
+    /** Loads the list from the system records, and reloads it after each change. */
     public void follow(SystemRecords records) {
         records.listen(() -> read(records));
         read(records);
@@ -38,12 +38,15 @@ public final class DenyList {
         return denied.contains(serial(certificate));
     }
 
-    /** Whether a member is denied whatever certificate it has: it could have made itself others. */
+    /**
+     * Returns whether the member is revoked. This applies to any certificate that it presents, because it could have
+     * issued itself new ones.
+     */
     public boolean denies(long memberId) {
         return denied.contains(MEMBER + LeafIdentity.hex(memberId));
     }
 
-    /** Whether a certificate or the member that it is of is denied. */
+    /** Returns whether the certificate, or the member that it identifies, is revoked. */
     boolean denies(X509Certificate certificate, LeafIdentity holder) {
         return denies(certificate) || holder.role() == CertificateRole.NODE && denies(holder.memberId());
     }

@@ -16,7 +16,7 @@ final class EcPoints {
 
     private EcPoints() {}
 
-    /** The public half: the private number times the curve's base point. */
+    /** Derives the public key by multiplying the curve's base point by the private scalar. */
     static PublicKey publicKey(ECPrivateKey key) throws CertificateException {
         if (!key.getParams().getOrder().equals(P256.getN())) {
             throw new CertificateException("a node's key is of the curve P-256");

@@ -4,8 +4,9 @@ import io.quorlite.auth.Caller;
 import java.security.cert.X509Certificate;
 
 /**
- * Who the holder of a certificate is to the etcd port, where users have to say who they are: a client is the user of its
- * name. Administrators and nodes may everything there, as they can take all data anyway, and give it back. Stateless.
+ * Maps a client certificate to a caller for etcd authorization. A client certificate authenticates the user with its
+ * name. Admin and node certificates have full access, because their holders can already back up and restore all data.
+ * Stateless.
  */
 public final class EtcdCaller {
     private EtcdCaller() {}

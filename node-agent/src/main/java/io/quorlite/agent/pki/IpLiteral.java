@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** IP addresses as people write them, told from host names without asking a name server. */
+/** Parses and formats IP address literals, and distinguishes them from host names without a DNS lookup. */
 public final class IpLiteral {
     private static final Pattern IPV4 =
             Pattern.compile("(25[0-5]|2[0-4]\\d|[01]?\\d?\\d)(\\.(25[0-5]|2[0-4]\\d|[01]?\\d?\\d)){3}");
@@ -14,19 +14,19 @@ public final class IpLiteral {
 
     private IpLiteral() {}
 
-    /** The 4 or 16 bytes of {@code host}, which an IPv6 address is without brackets; empty for a host name. */
+    /** Returns the 4 or 16 bytes of an IP literal, or empty for a host name. An IPv6 literal must not have brackets. */
     public static Optional<byte[]> parse(String host) {
         if (!IPV4.matcher(host).matches() && !IPV6.matcher(host).matches()) {
             return Optional.empty();
         }
         try {
-            return Optional.of(InetAddress.getByName(host).getAddress()); // a literal: nobody is asked
+            return Optional.of(InetAddress.getByName(host).getAddress()); // a literal, so there is no DNS lookup
         } catch (UnknownHostException e) {
             return Optional.empty();
         }
     }
 
-    /** {@code address} as RFC 5952 writes it: IPv6 in lower case, its longest run of zeroes left out. */
+    /** Formats an address. IPv6 follows RFC 5952: lower case, with the longest run of zero groups omitted. */
     public static String format(byte[] address) {
         if (address.length == 4) {
             return (address[0] & 0xff) + "." + (address[1] & 0xff) + "." + (address[2] & 0xff) + "."
@@ -50,12 +50,18 @@ public final class IpLiteral {
         return text.toString();
     }
 
-    /** {@code host} in its usual form: an address as {@link #format} writes it, a name as it is, in lower case. */
+    /**
+     * Returns the canonical form of {@code host}: an IP address as {@link #format} writes it, or a host name in lower
+     * case.
+     */
     public static String normal(String host) {
         return parse(host).map(IpLiteral::format).orElseGet(() -> host.toLowerCase(Locale.ROOT));
     }
 
-    /** Start and length of the longest run of two or more zeroes, or {-1, 0}. */
+    /**
+     * Returns the start and length of the longest run of two or more zero groups. The start is -1 if there is no such
+     * run.
+     */
     private static int[] longestZeroes(int[] groups) {
         int[] longest = {-1, 1};
         for (int start = 0; start < groups.length; start++) {

@@ -6,14 +6,13 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the cluster remembers of a certificate it issued, so that it can be shown and revoked; the record {@code
- * pki/cert/<serial>}.
+ * The record {@code pki/cert/<serial>} of an issued certificate, used to list and revoke it.
  *
- * @param serial in hexadecimal digits
+ * @param serial the serial number, in hexadecimal
  * @param role {@code node}, {@code client} or {@code admin}
- * @param memberId sixteen hexadecimal digits; null for others than nodes
- * @param keptBy the member in whose directory its key lies, likewise; null where that is not known
- * @param issuer the pin of the authority that signed it
+ * @param memberId the member ID, as 16 hexadecimal digits; null unless the role is {@code node}
+ * @param keptBy the hexadecimal ID of the member whose directory stores the private key; null if unknown
+ * @param issuer the pin of the issuing CA
  */
 public record IssuedCertificate(
         String serial,
@@ -42,7 +41,7 @@ public record IssuedCertificate(
         return now.getEpochSecond() > notAfterSeconds;
     }
 
-    /** To be committed before the certificate is used. */
+    /** Returns the change that stores this record. It must be committed before the certificate is used. */
     SystemTxn.Change remembered() {
         return new SystemTxn.Change(RECORDS + serial, RecordJson.write(this));
     }

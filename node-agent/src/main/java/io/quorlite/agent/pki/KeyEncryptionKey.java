@@ -6,7 +6,8 @@ import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The key that an authority's key is sealed with: 256 random bits, the same on all members; in records only as a {@link KeyShare}.
+ * The key that encrypts a CA's private key: 256 random bits, identical on all members. System records contain it only
+ * in encrypted form, as a {@link KeyShare}.
  */
 public final class KeyEncryptionKey {
     private static final int LENGTH = 32;
@@ -26,21 +27,21 @@ public final class KeyEncryptionKey {
         return new KeyEncryptionKey(bytes);
     }
 
-    /** One that two parties have agreed on. */
+    /** Wraps 32 bytes derived from a key agreement. */
     static KeyEncryptionKey of(byte[] agreed) {
         return new KeyEncryptionKey(agreed);
     }
 
-    /** Reads what {@link #text} wrote. */
+    /** Parses the Base64 form that {@link #text} returns. */
     public static KeyEncryptionKey parse(String text) {
         try {
             return new KeyEncryptionKey(Base64.getDecoder().decode(text.strip()));
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("not a key-encryption key", e); // without what it was
+            throw new IllegalArgumentException("not a key-encryption key", e); // the message must not include the input
         }
     }
 
-    /** Base64: for a file that nobody else reads, or a connection that is verified. */
+    /** Returns the key in Base64. Write it only to an owner-only file or an authenticated TLS connection. */
     public String text() {
         return Base64.getEncoder().encodeToString(bytes);
     }
@@ -56,7 +57,7 @@ public final class KeyEncryptionKey {
 
     @Override
     public int hashCode() {
-        return 0; // says nothing of the key
+        return 0; // constant, so that it reveals nothing about the key
     }
 
     @Override

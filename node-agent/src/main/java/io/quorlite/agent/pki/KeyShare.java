@@ -13,12 +13,12 @@ import java.util.Base64;
 import javax.crypto.KeyAgreement;
 
 /**
- * A key-encryption key for one member: sealed with what only the holder of that member's certificate can work out, from an EC key pair
- * made for this share alone (ECIES).
+ * A key-encryption key, encrypted for one member with ECIES: only the holder of that member's private key can decrypt
+ * it. Each share uses its own ephemeral EC key pair.
  *
- * @param holder the pin of the key in that certificate
- * @param ephemeral the public half of the pair made for the share, Base64
- * @param sealedKey Base64 of what {@link SealedKey} made
+ * @param holder the pin of the public key in the member's certificate
+ * @param ephemeral the ephemeral public key, in Base64
+ * @param sealedKey the key as encrypted by {@link SealedKey}, in Base64
  */
 record KeyShare(String holder, String ephemeral, String sealedKey) {
     private static final String PURPOSE = "key share ";
@@ -39,7 +39,11 @@ record KeyShare(String holder, String ephemeral, String sealedKey) {
         return holder.equals(SpkiPin.of(key).toString());
     }
 
-    /** @throws GeneralSecurityException if it is for another key */
+    /**
+     * Decrypts the key-encryption key with the member's private key.
+     *
+     * @throws GeneralSecurityException if the share was encrypted for another key
+     */
     KeyEncryptionKey open(PrivateKey own) throws GeneralSecurityException {
         byte[] from = Base64.getDecoder().decode(ephemeral);
         byte[] secret = SealedKey.open(

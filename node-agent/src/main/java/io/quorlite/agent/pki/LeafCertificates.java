@@ -39,8 +39,8 @@ public final class LeafCertificates {
     public static final Duration LIFETIME = Duration.ofDays(365);
 
     /**
-     * Valid from a little before now, for those whose clock is behind: also of clients that know no {@link
-     * ReloadingTrust#NOT_YET}.
+     * How far a certificate's validity is backdated, for verifiers with slow clocks. This also helps clients that lack
+     * the {@link ReloadingTrust#NOT_YET} tolerance.
      */
     static final Duration BACK_DATED = Duration.ofMinutes(15);
 
@@ -51,7 +51,7 @@ public final class LeafCertificates {
 
     private LeafCertificates() {}
 
-    /** New EC P-256 keys. */
+    /** Generates an EC P-256 key pair. */
     public static KeyPair newKeys() {
         try {
             KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
@@ -65,9 +65,9 @@ public final class LeafCertificates {
     /**
      * Issues a certificate for the holder of {@code key}.
      *
-     * @param hosts the addresses and names where a node is reached, as they stand in URLs, beside its own name and
-     *     {@code localhost}; empty for others
-     * @param lifetime from now on; it ends no later than the authority itself
+     * @param hosts a node's IP addresses and host names, in addition to its own name and {@code localhost}; empty for
+     *     other roles
+     * @param lifetime the validity period from {@code now}, capped at the CA's expiry
      */
     public static X509Certificate issue(
             ClusterAuthority authority,
@@ -132,7 +132,10 @@ public final class LeafCertificates {
         return new GeneralNames(names.toArray(GeneralName[]::new));
     }
 
-    /** Whether a certificate names all of {@code hosts}; one that is not a node's need not. */
+    /**
+     * Returns whether a node certificate's subject alternative names include all of {@code hosts}. Always true for
+     * other roles.
+     */
     static boolean isFor(X509Certificate certificate, List<String> hosts) {
         if (LeafIdentity.of(certificate).map(LeafIdentity::role).orElse(null) != CertificateRole.NODE) {
             return true;
@@ -151,9 +154,9 @@ public final class LeafCertificates {
     }
 
     /**
-     * The host in its usual form.
+     * Returns the canonical form of a host.
      *
-     * @throws IllegalArgumentException if it is neither an address nor a name that can stand in a certificate
+     * @throws IllegalArgumentException if it is neither an IP address nor a host name that is valid in a certificate
      */
     public static String normalHost(String host) {
         String normal = IpLiteral.normal(host);
@@ -163,7 +166,10 @@ public final class LeafCertificates {
         return normal;
     }
 
-    /** A name outside this form would make the JDK refuse all names of the certificate. */
+    /**
+     * Returns whether the host is valid as a subject alternative name. One invalid name would make the JDK reject all
+     * names in the certificate.
+     */
     private static boolean isHost(String normal) {
         return IpLiteral.parse(normal).isPresent()
                 || (normal.length() <= 253 && HOST_NAME.matcher(normal).matches());

@@ -15,11 +15,11 @@ import javax.naming.ldap.LdapName;
 import javax.naming.ldap.Rdn;
 
 /**
- * Who a certificate says its holder is: {@code spiffe://<cluster id>/node/<member id>} for a member, {@code
- * …/client/<name>} and {@code …/admin/<name>} for others.
+ * The identity in a leaf certificate: {@code spiffe://<cluster id>/node/<member id>} for a member,
+ * {@code …/client/<name>} for a client and {@code …/admin/<name>} for an admin.
  *
- * @param memberId 0 for others than members
- * @param name of the member or the holder, as in the CN
+ * @param memberId 0 unless the holder is a member
+ * @param name the holder's name, as in the CN
  */
 public record LeafIdentity(long clusterId, CertificateRole role, long memberId, String name) {
     private static final int URI = 6; // RFC 5280 4.2.1.6: GeneralName's choices
@@ -39,10 +39,10 @@ public record LeafIdentity(long clusterId, CertificateRole role, long memberId, 
     }
 
     /**
-     * To be asked before anything of that name is made.
+     * Validates a name. Call this before creating anything with that name.
      *
-     * @param source where the name stands, for a person
-     * @throws Refusal if no certificate could carry it
+     * @param source the option or setting that supplied the name, for the error message
+     * @throws Refusal if the name is not valid in a certificate
      */
     public static void requireName(String source, String name) {
         if (!NAME.matcher(name).matches()) {
@@ -67,7 +67,10 @@ public record LeafIdentity(long clusterId, CertificateRole role, long memberId, 
         return new LeafIdentity(clusterId, CertificateRole.ADMIN, 0, name);
     }
 
-    /** What {@code certificate} says; empty where it is none of a cluster's, or contradicts itself. */
+    /**
+     * Parses the identity in {@code certificate}. Returns empty if it is not a cluster certificate, or if its URI and
+     * subject disagree.
+     */
     public static Optional<LeafIdentity> of(X509Certificate certificate) {
         List<String> uris = uris(certificate);
         if (uris.size() != 1) {

@@ -7,13 +7,13 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * The certificate that each member has told of last. It follows the cluster's records once {@link #follow} was called;
- * before, it knows nobody's. Thread-safe, and asking it takes no lock.
+ * A cache of the latest certificate that each member has published. It is empty until {@link #follow} is called and
+ * then mirrors the system records. Thread-safe; lookups take no lock.
  */
 final class MemberCertificates {
     private volatile Map<String, NodeCertificate> told = Map.of();
 
-    /** Takes over what the records say, now and after each change. */
+    /** Loads the cache from the system records, and reloads it after each change. */
     void follow(SystemRecords records) {
         records.listen(() -> read(records));
         read(records);
@@ -24,7 +24,7 @@ final class MemberCertificates {
                 .collect(Collectors.toUnmodifiableMap(NodeCertificate::memberId, Function.identity(), (a, b) -> b));
     }
 
-    /** Empty for one that has told of none, or is no member any more. */
+    /** Returns the member's latest published certificate, or empty if it has published none or was removed. */
     Optional<NodeCertificate> of(long memberId) {
         return Optional.ofNullable(told.get(LeafIdentity.hex(memberId)));
     }

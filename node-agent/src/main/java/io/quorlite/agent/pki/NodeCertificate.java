@@ -11,13 +11,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a member tells the others of its certificate and of whom it believes; the record {@code pki/node/<member id>},
- * written by the member itself when it has changed.
+ * A member's current certificate and trusted CAs, published in the record {@code pki/node/<member id>}. The member
+ * itself updates the record whenever they change.
  *
- * @param issuer the pin of the authority that signed its certificate
- * @param believed the pins of those it believes
- * @param notBeforeSeconds 0 in what older versions wrote
- * @param key the public key in its certificate, Base64, for what is meant for this member alone; null of a version without {@link KeyShare}
+ * @param issuer the pin of the CA that signed the member's certificate
+ * @param believed the pins of the CAs that the member trusts
+ * @param notBeforeSeconds 0 in records written by older versions
+ * @param key the certificate's public key in Base64, used to encrypt secrets for this member; null if written by a
+ *     version without {@link KeyShare}
  */
 public record NodeCertificate(
         String memberId,
@@ -51,26 +52,32 @@ public record NodeCertificate(
                         .encodeToString(shown.certificate().getPublicKey().getEncoded()));
     }
 
-    /** Without the authorities whose keys the member cannot open: they are not to sign before it can. */
+    /**
+     * Returns a copy that lists only the CAs in {@code pins}, whose private keys the member can decrypt. A CA must not
+     * start signing before every member can decrypt its key.
+     */
     NodeCertificate opening(Set<String> pins) {
         List<String> ready = believed.stream().filter(pins::contains).toList();
         return new NodeCertificate(memberId, name, serial, notAfterSeconds, issuer, ready, notBeforeSeconds, key);
     }
 
-    /** As it was written. */
+    /** Returns the member's record exactly as stored, without filling in a missing start time. */
     static Optional<NodeCertificate> find(SystemRecords records, long memberId) {
         return records.get(RECORDS + LeafIdentity.hex(memberId))
                 .map(found -> RecordJson.read(found, NodeCertificate.class));
     }
 
-    /** Of all members that have told, those that have left since among them. */
+    /** Returns the records of all members that have published one, including members that have since left. */
     public static List<NodeCertificate> all(SystemRecords records) {
         return records.list(RECORDS).stream()
                 .map(found -> RecordJson.read(found, NodeCertificate.class).withStart(records))
                 .toList();
     }
 
-    /** Where nothing says any more when it was issued, it is taken for as young as it can be. */
+    /**
+     * Fills in a missing start time from the issued-certificate record. Without that record, assumes the latest
+     * possible start, which is the expiry time.
+     */
     private NodeCertificate withStart(SystemRecords records) {
         if (notBeforeSeconds != 0) {
             return this;
@@ -81,7 +88,7 @@ public record NodeCertificate(
         return new NodeCertificate(memberId, name, serial, notAfterSeconds, issuer, believed, start, key);
     }
 
-    /** Whether this one was issued after {@code other}, which the same member has shown. */
+    /** Returns whether this certificate was issued after {@code other}, a certificate presented by the same member. */
     boolean isLaterThan(X509Certificate other) {
         return !serial.equals(DenyList.serial(other))
                 && notBeforeSeconds > other.getNotBefore().toInstant().getEpochSecond();

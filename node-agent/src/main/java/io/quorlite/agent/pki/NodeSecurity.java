@@ -22,17 +22,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node's certificates at work: what its ports show, whom they let in, and how that is kept up to date.
+ * A node's TLS state: the certificate that its ports present, the checks on their peers and clients, and certificate
+ * renewal.
  *
- * <p>In order: {@link #open}, then the datastore with {@link #peerSecurity}; at an {@code init} then {@link
- * #initialise}, as only an open datastore knows its ids (the peer port refuses everybody until then); then {@link
- * #attach}. A newcomer calls {@link #accept} before it opens its datastore. Thread-safe but for {@link #initialise} and
- * {@link #accept}.
+ * <p>Call {@link #open}, then open the datastore with {@link #peerSecurity}, then call {@link #attach}. For
+ * {@code init}, call {@link #initialise} before {@code attach}: only an open datastore knows its IDs, and until then
+ * the peer port rejects all connections. A joining node calls {@link #accept} before it opens its datastore.
+ * Thread-safe except for {@link #initialise} and {@link #accept}.
  */
 public final class NodeSecurity implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeSecurity.class);
 
-    /** Whom the client and administrator certificates in every member's directory name. */
+    /** The holder names in the client and (below) admin certificates that every member's directory contains. */
     static final String CLIENT = "etcd-client";
 
     static final String ADMIN = "admin";
@@ -51,7 +52,7 @@ public final class NodeSecurity implements AutoCloseable {
         this.identity = new ReloadingIdentity(clock);
     }
 
-    /** With what the directory has, which may be nothing yet. */
+    /** Loads the node's certificate and trusted CAs from the directory, which may still be empty. */
     public static NodeSecurity open(PkiDirectory directory, InstantSource clock) throws IOException {
         NodeSecurity security = new NodeSecurity(directory, clock);
         if (directory.hasNode()) {
@@ -73,8 +74,8 @@ public final class NodeSecurity implements AutoCloseable {
     }
 
     /**
-     * What the ports of this node show and believe; it may be used before there is anything. For members: {@link
-     * #peerSecurity}.
+     * Returns the TLS identity for the etcd and admin ports. It can be obtained before the node has a certificate. The
+     * peer port uses {@link #peerSecurity}.
      */
     public TlsIdentity tls() {
         return identity.tls();
@@ -97,30 +98,31 @@ public final class NodeSecurity implements AutoCloseable {
         return directory;
     }
 
-    /** This node's own certificate; empty before it has one. */
+    /** Returns this node's certificate, or empty if it has none yet. */
     public Optional<X509Certificate> certificate() {
         return identity.shown().map(Credentials::certificate);
     }
 
-    /** Who is believed now; the one that signed this node's certificate among them. */
+    /** Returns the currently trusted CAs, including the issuer of this node's certificate. */
     public List<X509Certificate> authorities() {
         return identity.believed();
     }
 
     /**
-     * Makes a cluster's certificates at its first node: records the authority with its sealed key, and issues
-     * certificates for the node, for a client and for an administrator. May be called again after a crash within: what
-     * was recorded stands, what is missing is made. An authority of an attempt that was given up does not stand:
-     * another one was brought since, or the key that opens its key is gone. Blocks until the records are committed.
+     * Creates a cluster's PKI on its first node: records the CA with its encrypted key, and issues a node, a client and
+     * an admin certificate. Safe to call again after a crash, in which case a recorded CA is reused. The CA of an
+     * abandoned attempt is replaced if the user has since supplied another one or its key-encryption key is lost.
+     * Blocks until the records are committed.
      *
-     * @param authority the one that the user brought; null to make one
+     * @param authority a CA supplied by the user; null to generate one
      */
     public void initialise(
             SystemRecords records, @Nullable ClusterAuthority authority, LeafIdentity self, RenewalSettings settings)
             throws IOException, CertificateException {
         AuthorityRecords authorities = new AuthorityRecords(records);
         if (directory.hasKeyEncryptionKey()) {
-            var unused = new SealingKeys(directory, records).keep(); // of an authority that had just begun to sign
+            // adopt the key of a CA that had only just become the signer
+            var unused = new SealingKeys(directory, records).keep();
         }
         KeyEncryptionKey kek = directory.keyEncryptionKey().orElse(null);
         if (kek == null) {
@@ -139,7 +141,7 @@ public final class NodeSecurity implements AutoCloseable {
         identity.believe(authorities.believed());
         issue(records, kek, LeafIdentity.client(self.clusterId(), CLIENT), self, settings);
         issue(records, kek, LeafIdentity.admin(self.clusterId(), ADMIN), self, settings);
-        show(issue(records, kek, self, self, settings)); // last: with it the directory is whole
+        show(issue(records, kek, self, self, settings)); // last: the node certificate marks the directory as complete
         LOG.info(
                 "cluster {} has the authority {}",
                 LeafIdentity.hex(self.clusterId()),
@@ -147,8 +149,8 @@ public final class NodeSecurity implements AutoCloseable {
     }
 
     /**
-     * A member that was revoked may be all that is left of its cluster. As the first one of a new cluster it is to let
-     * others in.
+     * Lifts this member's revocation. A revoked member may be its cluster's only survivor, and as the first member of a
+     * new cluster it must be able to admit nodes.
      */
     private static void believeAgain(LeafIdentity self, SystemRecords records) throws IOException {
         String denied = DenyList.RECORDS + DenyList.MEMBER + LeafIdentity.hex(self.memberId());
@@ -158,7 +160,7 @@ public final class NodeSecurity implements AutoCloseable {
         }
     }
 
-    /** Others would be shut out by another authority. */
+    /** Returns whether no other member has published a certificate. Replacing the CA would lock such a member out. */
     private static boolean isAlone(LeafIdentity self, SystemRecords records) {
         return NodeCertificate.all(records).stream()
                 .allMatch(told -> told.memberId().equals(LeafIdentity.hex(self.memberId())));
@@ -168,12 +170,12 @@ public final class NodeSecurity implements AutoCloseable {
         return authorities.signingPin().equals(Optional.of(authority.pin()));
     }
 
-    /** Whether certificates of the cluster are signed by {@code authority}. */
+    /** Returns whether {@code authority} is the cluster's signing CA. */
     public static boolean isSignedBy(ClusterAuthority authority, SystemRecords records) {
         return isSignedBy(authority, new AuthorityRecords(records));
     }
 
-    /** In the place of any other. */
+    /** Records {@code authority} as the signing CA and deletes all other CA records. */
     private static void recordAuthority(SystemRecords records, ClusterAuthority authority, KeyEncryptionKey kek)
             throws IOException {
         String name = AuthorityRecords.recordName(authority.pin());
@@ -210,7 +212,7 @@ public final class NodeSecurity implements AutoCloseable {
         return credentials;
     }
 
-    /** Takes what a newcomer was granted; with this its directory is whole. */
+    /** Stores the credentials granted to a joining node, which completes its PKI directory. */
     public void accept(
             KeyPair keys, List<X509Certificate> chain, List<X509Certificate> authorities, KeyEncryptionKey kek)
             throws IOException {
@@ -223,7 +225,7 @@ public final class NodeSecurity implements AutoCloseable {
         show(credentials);
     }
 
-    /** Follows the cluster's records from now on: the deny list, the authorities; and renews certificates in time. */
+    /** Starts tracking revocations and trusted CAs in the system records, and starts automatic certificate renewal. */
     public void attach(SystemRecords records, RenewalSettings settings) {
         denyList.follow(records);
         members.follow(records);
@@ -232,7 +234,7 @@ public final class NodeSecurity implements AutoCloseable {
         started.start();
     }
 
-    /** Renews this node's certificates now, whatever their age. Blocks. */
+    /** Renews this node's certificates immediately, regardless of their age. Blocks. */
     public void renewNow() throws IOException, CertificateException {
         Renewal running = renewal;
         if (running == null) {

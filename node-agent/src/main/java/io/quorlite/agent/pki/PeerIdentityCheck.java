@@ -10,16 +10,16 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets members of this cluster through and nobody else, not even another holder of a certificate of the same authority:
- * the certificate must be a node's, of this cluster, of the member that the other side says it is, and not denied.
+ * The certificate check of the peer port. A certificate from the trusted CA is not enough: it must be an unrevoked node
+ * certificate of this cluster, for the member ID that the peer claims.
  *
- * <p>Dates do not part members. A cluster may have been off past the end of its certificates, and only a leader can
- * have them renewed; or a clock is wrong. So a member's newest certificate counts here beyond its dates: one that the
- * cluster's records know as such, or that is newer than what they know. What revokes a member names its id, and is kept
- * for good. Nobody else's counts: whoever was removed or never came to be a member is in no record, and a key that was
- * copied before the last renewal opens nothing.
+ * <p>Validity dates do not disconnect members. A cluster may have been down past the expiry of its certificates, which
+ * can be renewed only with a leader, or a clock may be wrong. A member's latest certificate (the one in the system
+ * records, or a newer one) is therefore accepted outside its validity period. This is safe because a member's
+ * revocation names its ID and is permanent. No other certificate gets this exemption: removed nodes and nodes that
+ * never joined have no record, and a key copied before the last renewal belongs to an older certificate.
  *
- * <p>A connection outlives its certificate by an hour, and that is time enough to begin another one with the next
+ * <p>An established connection may outlive its certificate by an hour, which leaves time to reconnect with the renewed
  * certificate.
  */
 public final class PeerIdentityCheck implements CertificateCheck {
@@ -30,7 +30,11 @@ public final class PeerIdentityCheck implements CertificateCheck {
     private final MemberCertificates members;
     private final InstantSource clock;
 
-    /** @param clusterId this cluster's, which a first start learns late */
+    /**
+     * Creates the check.
+     *
+     * @param clusterId supplies this cluster's ID, which at the first start is not known until later
+     */
     PeerIdentityCheck(LongSupplier clusterId, DenyList denyList, MemberCertificates members, InstantSource clock) {
         this.clusterId = clusterId;
         this.denyList = denyList;
@@ -65,7 +69,10 @@ public final class PeerIdentityCheck implements CertificateCheck {
                         .isBefore(certificate.getNotBefore().toInstant());
     }
 
-    /** Why a certificate does not count beyond its dates, null if it does. */
+    /**
+     * Returns why a certificate outside its validity period is rejected, or null if it is accepted as the member's
+     * latest.
+     */
     private @Nullable String dateProblem(X509Certificate certificate, long memberId) {
         Instant start = certificate.getNotBefore().toInstant();
         String dates = clock.instant().isBefore(start)

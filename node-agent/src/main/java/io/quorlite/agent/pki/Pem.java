@@ -17,11 +17,11 @@ import org.bouncycastle.openssl.PEMKeyPair;
 import org.bouncycastle.openssl.PEMParser;
 import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
 
-/** Certificates and private keys as PEM text. */
+/** Reads and writes certificates and private keys in PEM format. */
 public final class Pem {
     private Pem() {}
 
-    /** All certificates of {@code text}, in their order. */
+    /** Parses all certificates in {@code text}, in order. */
     public static List<X509Certificate> certificates(String text) throws CertificateException {
         CertificateFactory factory = CertificateFactory.getInstance("X.509");
         List<X509Certificate> certificates = new ArrayList<>();
@@ -35,11 +35,13 @@ public final class Pem {
         return List.copyOf(certificates);
     }
 
-    /** The private key of {@code text}: PKCS#8, or the older forms of OpenSSL, without a password. */
+    /**
+     * Parses the private key in {@code text}, which must be unencrypted and in PKCS#8 or a traditional OpenSSL format.
+     */
     public static PrivateKey privateKey(String text) throws CertificateException {
         try (PEMParser parser = new PEMParser(new StringReader(text))) {
             JcaPEMKeyConverter converter = new JcaPEMKeyConverter();
-            // OpenSSL writes the parameters of a curve before the key: they are passed over
+            // OpenSSL writes the curve parameters before the key; skip them
             for (Object read = parser.readObject(); read != null; read = parser.readObject()) {
                 if (read instanceof PrivateKeyInfo info) {
                     return converter.getPrivateKey(info);

@@ -20,21 +20,23 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What a node keeps of certificates, in files that other programs read, too:
+ * A node's certificate and key files, which other programs also read:
  *
  * <pre>
- * ca.crt                     who is believed: one authority, or two while one replaces the other
- * node.crt node.key          this node's own; the certificate of its authority follows its own
- * client.crt client.key      for users of the etcd API, an API server for instance
- * admin.crt admin.key        for those who run the cluster
- * kek                        what the authority's key is sealed with
- * kek-*                      the same of each authority, while one replaces the other
- * join.key                   a newcomer's key, until it is a member
+ * ca.crt                  the trusted CAs: one, or two during a rotation
+ * node.crt    node.key    this node's certificate, followed by its CA's certificate
+ * client.crt  client.key  for clients of the etcd API, such as kube-apiserver
+ * admin.crt   admin.key   for operators
+ * kek                     the key-encryption key for the CA's private key
+ * kek-*                   the key-encryption key of each CA during a rotation
+ * join.key                a joining node's key, until the node is a member
  * </pre>
  *
- * Keys and {@code kek} are readable by their owner alone. Every file is replaced as a whole and durably. A key and its
- * certificate are two files: a new key is first written to {@code <name>.key.next}, then the certificate is replaced,
- * which is the step that counts, then the key is renamed; {@link #credentials} finishes what a crash left between. Not
+ * Private keys and {@code kek} are readable only by their owner. Every file is replaced atomically and durably.
+ * Replacing a key
+ * and its certificate takes three steps: write the key to {@code <name>.key.next}, replace the certificate (the commit
+ * point),
+ * and rename the key. {@link #credentials} completes or rolls back a replacement that a crash interrupted. Not
  * thread-safe.
  */
 public final class PkiDirectory {
@@ -54,18 +56,19 @@ public final class PkiDirectory {
     }
 
     /**
-     * Where the certificate of {@code role} lies; its key lies beside it, with {@code .key} in place of {@code .crt}.
+     * Returns the path of the certificate for {@code role}. Its key has the same path with {@code .key} in place of
+     * {@code .crt}.
      */
     public Path certificatePath(CertificateRole role) {
         return directory.resolve(role.word() + ".crt");
     }
 
-    /** Whether this directory has what a node needs to show itself. */
+    /** Returns whether the directory contains a node certificate and the CA file. */
     public boolean hasNode() {
         return Files.exists(certificatePath(CertificateRole.NODE)) && Files.exists(directory.resolve(AUTHORITIES));
     }
 
-    /** Who is believed; empty where the directory has none yet. */
+    /** Returns the trusted CAs, or an empty list if the directory has none yet. */
     public List<X509Certificate> authorities() throws IOException {
         Path file = directory.resolve(AUTHORITIES);
         if (!Files.exists(file)) {
@@ -83,9 +86,9 @@ public final class PkiDirectory {
     }
 
     /**
-     * The key and certificates of {@code role}; empty where there are none.
+     * Returns the private key and certificate chain for {@code role}, or empty if there is no certificate.
      *
-     * @throws IOException if they cannot be read or do not belong together
+     * @throws IOException if the files cannot be read or the key does not match the certificate
      */
     public Optional<Credentials> credentials(CertificateRole role) throws IOException {
         Path file = certificatePath(role);
@@ -111,7 +114,7 @@ public final class PkiDirectory {
                 DurableFile.rename(directory.resolve(name + ".next"), directory.resolve(name));
                 return key;
             }
-            DurableFile.delete(directory.resolve(name + ".next")); // its certificate never came
+            DurableFile.delete(directory.resolve(name + ".next")); // its certificate was never stored
         }
         PrivateKey key = Pem.privateKey(Files.readString(directory.resolve(name)));
         if (!publicOf(key).equals(certified)) {
@@ -121,8 +124,8 @@ public final class PkiDirectory {
     }
 
     /**
-     * The first step of {@link #store}, for those who want to know that it can be done before they ask for a
-     * certificate.
+     * Writes the new key, which is the first step of {@link #store}. Call this before requesting a certificate to check
+     * that the directory is writable.
      */
     void prepare(CertificateRole role, PrivateKey key) throws IOException {
         write(role.word() + ".key.next", Pem.of(key), DurableFile.OWNER_ONLY);
@@ -136,9 +139,9 @@ public final class PkiDirectory {
     }
 
     /**
-     * Moves the certificates and their keys into a directory of their own and returns it. The authority and its key
-     * stay: from them the next start makes new ones, after a crash in the middle as well, since the node's certificate
-     * goes first.
+     * Moves the leaf certificates and their keys to a new subdirectory and returns its path. The CA file and the
+     * key-encryption key stay, so the next start issues new certificates. That also holds after a crash during the
+     * move, because the node certificate is moved first.
      */
     public Path setAside() throws IOException {
         String time = LocalDateTime.now().format(DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss", Locale.ROOT));
@@ -155,7 +158,7 @@ public final class PkiDirectory {
         return aside;
     }
 
-    /** Removes what a first start made that was given up: the key that opens the authority's key with it. */
+    /** Deletes the files created by an abandoned first start, including the key-encryption keys. */
     public void clear() throws IOException {
         for (CertificateRole role : CertificateRole.values()) {
             DurableFile.delete(directory.resolve(role.word() + ".crt"));
@@ -167,7 +170,10 @@ public final class PkiDirectory {
         DurableFile.delete(directory.resolve(KEK));
     }
 
-    /** Whether there is a key that an authority's may be sealed with: what it has sealed, nothing else opens. */
+    /**
+     * Returns whether the key-encryption key file exists. A CA key encrypted with it cannot be decrypted in any other
+     * way.
+     */
     public boolean hasKeyEncryptionKey() {
         return Files.exists(directory.resolve(KEK));
     }
@@ -185,7 +191,7 @@ public final class PkiDirectory {
         write(KEK, kek.text() + "\n", DurableFile.OWNER_ONLY);
     }
 
-    /** All that are here, that of the authority that signs first. */
+    /** Returns all stored key-encryption keys, starting with that of the signing CA. */
     List<KeyEncryptionKey> keyEncryptionKeys() throws IOException {
         List<KeyEncryptionKey> keys =
                 new ArrayList<>(keyEncryptionKey().stream().toList());
@@ -193,13 +199,13 @@ public final class PkiDirectory {
             try {
                 keys.add(KeyEncryptionKey.parse(Files.readString(file)));
             } catch (NoSuchFileException e) {
-                // no longer needed, since a moment ago
+                // just deleted because it is no longer needed
             }
         }
         return keys;
     }
 
-    /** Keeps the key for one authority beside those for others. */
+    /** Stores a CA's key-encryption key in its own {@code kek-*} file, unless that file exists. */
     void store(SpkiPin authority, KeyEncryptionKey kek) throws IOException {
         String name = FURTHER_KEK + authority.hex().substring(0, 16);
         if (!Files.exists(directory.resolve(name))) {
@@ -207,7 +213,7 @@ public final class PkiDirectory {
         }
     }
 
-    /** Once {@code kek} is the only one that is needed. */
+    /** Deletes the {@code kek-*} files. Call once {@code kek} is the only key still needed. */
     void forgetFurtherKeys() throws IOException {
         for (Path file : furtherKeys()) {
             DurableFile.delete(directory.resolve(String.valueOf(file.getFileName())));
@@ -225,8 +231,8 @@ public final class PkiDirectory {
     }
 
     /**
-     * The keys that this newcomer asks for a certificate with: made and stored at the first call, the same at all later
-     * ones, so that an attempt after a crash is known as the same newcomer's.
+     * Returns the key pair for a joining node's certificate request. The first call generates and stores it, so that
+     * the cluster recognizes a retry after a crash as coming from the same node.
      */
     public KeyPair joinKeys() throws IOException {
         Path file = directory.resolve(JOIN_KEY);
@@ -243,7 +249,7 @@ public final class PkiDirectory {
         return keys;
     }
 
-    /** Ends the attempt that {@link #joinKeys} belong to. */
+    /** Deletes the key that {@link #joinKeys} stored, which ends the join attempt. */
     public void forgetJoinKeys() throws IOException {
         DurableFile.delete(directory.resolve(JOIN_KEY));
     }
@@ -253,7 +259,7 @@ public final class PkiDirectory {
         DurableFile.replace(directory.resolve(name), text, permissions);
     }
 
-    /** An EC private key determines its public one; files keep the private one only. */
+    /** Derives the public key from an EC private key, because the files store only private keys. */
     private static PublicKey publicOf(PrivateKey key) throws CertificateException {
         if (!(key instanceof ECPrivateKey ec)) {
             throw new CertificateException("a node's key is an EC key, not " + key.getAlgorithm());

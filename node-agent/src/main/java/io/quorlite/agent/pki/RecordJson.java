@@ -8,7 +8,8 @@ import io.quorlite.system.SystemRecord;
 import java.nio.charset.StandardCharsets;
 
 /**
- * System records as JSON. What a version does not know is left out; what is missing is null, 0 or false. Thread-safe.
+ * Encodes and decodes system records as JSON. Unknown fields are ignored; missing fields become null, 0 or false.
+ * Thread-safe.
  */
 public final class RecordJson {
     private static final Gson GSON = new GsonBuilder().disableHtmlEscaping().create();
@@ -20,9 +21,9 @@ public final class RecordJson {
     }
 
     /**
-     * Reads what {@link #write} made.
+     * Decodes a record that {@link #write} encoded.
      *
-     * @throws IllegalArgumentException if the record is not of that form
+     * @throws IllegalArgumentException if the record is empty or malformed
      */
     public static <T> T read(SystemRecord systemRecord, Class<T> type) {
         try {

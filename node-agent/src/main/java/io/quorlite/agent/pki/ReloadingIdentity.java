@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The credentials a node shows and the authorities it believes, which may be replaced at any time: connections that
- * stand go on, the next handshake uses the new ones. Before it has any, every handshake fails. Thread-safe.
+ * A node's TLS credentials and trusted CAs, both replaceable at any time. Established connections are unaffected; the
+ * next handshake uses the new values. Every handshake fails until they are first set. Thread-safe.
  */
 public final class ReloadingIdentity {
     private final ReloadingKeys keys = new ReloadingKeys();
@@ -24,14 +24,14 @@ public final class ReloadingIdentity {
         this.peerTls = new TlsIdentity(keys, peerTrust);
     }
 
-    /** For the ports; it stays the same object. */
+    /** Returns the TLS identity for the etcd and admin ports. The same object remains valid after a reload. */
     public TlsIdentity tls() {
         return tls;
     }
 
     /**
-     * For the port between members, where {@link PeerIdentityCheck} looks at a certificate's dates: it knows for whom
-     * they count.
+     * Returns the TLS identity for the peer port. It ignores validity dates, which {@link PeerIdentityCheck} checks
+     * instead.
      */
     public TlsIdentity peerTls() {
         return peerTls;

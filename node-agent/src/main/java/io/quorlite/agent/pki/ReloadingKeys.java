@@ -12,8 +12,9 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives the newest credentials to each handshake. An alias names one generation of them, and the last few are kept: a
- * handshake that chose an alias just before a change still gets key and certificate of one generation. Thread-safe.
+ * A key manager that gives each handshake the newest credentials. Each alias names one generation of credentials. The
+ * last few generations are retained, so a handshake that chose its alias just before a reload still gets a matching key
+ * and certificate. Thread-safe.
  */
 final class ReloadingKeys extends X509ExtendedKeyManager {
     private static final int GENERATIONS_KEPT = 4;
@@ -37,7 +38,7 @@ final class ReloadingKeys extends X509ExtendedKeyManager {
     }
 
     private @Nullable String newestFor(String keyType) {
-        // JSSE asks for "EC", older ciphers for "EC_EC" and the like: the key's own kind comes first
+        // JSSE requests "EC", or "EC_EC" and similar for older cipher suites; the key's algorithm is always the prefix
         return generations.stream()
                 .findFirst()
                 .filter(newest -> keyType.startsWith(newest.credentials().key().getAlgorithm()))
@@ -53,8 +54,8 @@ final class ReloadingKeys extends X509ExtendedKeyManager {
                 .orElse(null);
     }
 
-    // Whom the other side believes is not asked: there is one certificate to show, and it says itself what is wrong
-    // with it.
+    // The peer's accepted issuers are ignored: there is only one certificate to present, and the peer then reports what
+    // is wrong with it.
 
     @Override
     public @Nullable String chooseEngineServerAlias(

@@ -22,13 +22,16 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * Believes certificates of the authorities it was last given, as the JDK checks them (chain, time, purpose, and the
- * host where the connection asks for that), with one leniency: a certificate that is not valid yet may be used up to
- * {@link #NOT_YET} early, since that says no more than that two clocks differ. Where {@code datesCount} is false, a
- * certificate is verified as of a time at which it is valid, and whoever asks looks at the dates itself. Thread-safe.
+ * A trust manager whose trusted CAs can be replaced at any time. It applies the JDK's checks (chain, validity, key
+ * usage, and host name if the connection requires that), except that it tolerates clock skew by accepting a certificate
+ * up to {@link #NOT_YET} before its start. If {@code datesCount} is false, a certificate is verified as of a time
+ * within its validity period, and the caller must check the dates. Thread-safe.
  */
 final class ReloadingTrust extends X509ExtendedTrustManager {
-    /** Beside what a certificate is back-dated by: a clock ten minutes off does not part a node from the others. */
+    /**
+     * How early a certificate is accepted, in addition to its backdating, so that a clock that is ten minutes off does
+     * not isolate a node.
+     */
     static final Duration NOT_YET = Duration.ofMinutes(15);
 
     private final InstantSource clock;
@@ -48,7 +51,10 @@ final class ReloadingTrust extends X509ExtendedTrustManager {
         return authorities;
     }
 
-    /** A verifier as of a time that suits {@code chain}; made anew each time, which a handshake does not notice. */
+    /**
+     * Creates a PKIX trust manager with the validation time chosen for {@code chain}. Creating one per call is cheap
+     * compared with a handshake.
+     */
     private X509ExtendedTrustManager verifier(X509Certificate[] chain) throws CertificateException {
         Set<TrustAnchor> anchors = new HashSet<>();
         authorities.forEach(authority -> anchors.add(new TrustAnchor(authority, null)));
@@ -57,7 +63,7 @@ final class ReloadingTrust extends X509ExtendedTrustManager {
         }
         try {
             PKIXBuilderParameters parameters = new PKIXBuilderParameters(anchors, new X509CertSelector());
-            parameters.setRevocationEnabled(false); // revocation is the deny list's affair
+            parameters.setRevocationEnabled(false); // the DenyList handles revocation
             parameters.setDate(Date.from(timeFor(chain)));
             TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
             factory.init(new CertPathTrustManagerParameters(parameters));

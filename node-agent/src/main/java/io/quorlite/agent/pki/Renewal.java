@@ -27,9 +27,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a node's certificates fresh, at its start and while it runs: replaces them late in their life, or when another authority signs now,
- * and believes the authorities that the cluster's records name. A node signs for itself, since it has the key that opens the
- * authority's; a certificate is used only after the cluster remembers it. Works on a thread of its own.
+ * Renews a node's certificates on a background thread, at startup and periodically. A certificate is replaced late in
+ * its lifetime or after the signing CA has changed. Also updates the trusted CAs from the system records. A node signs
+ * its own certificates, since it can decrypt the CA's key, and uses a new certificate only after its record is
+ * committed.
  */
 final class Renewal implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Renewal.class);
@@ -37,10 +38,10 @@ final class Renewal implements AutoCloseable {
     private static final long RETRY_MILLIS_MIN = 250;
     private static final long RETRY_MILLIS_MAX = 60_000;
 
-    /** The same where clients cannot use this node until it has a new certificate. */
+    /** The maximum retry backoff while the node's certificate is expired and clients cannot connect. */
     private static final long RETRY_MILLIS_MAX_OVER = 2_000;
 
-    private static final long CLOSE_SECONDS_MAX = 10; // a disk may be slow
+    private static final long CLOSE_SECONDS_MAX = 10; // allows for a slow disk
 
     static final Duration AUTHORITY_WARNING = Duration.ofDays(60);
 
@@ -53,19 +54,19 @@ final class Renewal implements AutoCloseable {
     private final RenewalSettings settings;
     private final InstantSource clock;
     private final ScheduledExecutorService thread;
-    /** A look that was asked for and has not begun: one is enough for all changes before it. */
+    /** Whether a check has been requested and has not started yet. One check covers all earlier record changes. */
     private final AtomicBoolean asked = new AtomicBoolean();
 
-    /** Until the leader has made a share for this member. */
+    /** Whether this member cannot yet decrypt some CA's key, because the leader has not created a key share for it. */
     private volatile boolean lacksKey;
 
     /** The next CA during the grace period of a rotation, if this member can decrypt its key. It issues client and admin certificates. */
     private volatile Optional<ClusterAuthority> clientIssuer = Optional.empty();
 
-    private long retryMillis = RETRY_MILLIS_MIN; // of the thread
-    private @Nullable LocalDate authorityTold; // likewise
-    private String failureTold = ""; // likewise
-    private @Nullable Future<?> next; // likewise
+    private long retryMillis = RETRY_MILLIS_MIN; // confined to the renewal thread
+    private @Nullable LocalDate authorityTold; // confined to the renewal thread
+    private String failureTold = ""; // confined to the renewal thread
+    private @Nullable Future<?> next; // confined to the renewal thread
 
     Renewal(
             PkiDirectory directory,
@@ -100,7 +101,7 @@ final class Renewal implements AutoCloseable {
         records.listen(this::authoritiesMayHaveChanged);
     }
 
-    /** On the apply thread. */
+    /** Requests a check if the CA records no longer match this node's state. Runs on the apply thread. */
     private void authoritiesMayHaveChanged() {
         boolean same = believedHere().equals(Set.copyOf(authorities.believed()))
                 && identity.shown().map(this::isOfSigningAuthority).orElse(true)
@@ -123,7 +124,7 @@ final class Renewal implements AutoCloseable {
         return Set.copyOf(identity.believed());
     }
 
-    /** Instead of any that was to come. On the thread. */
+    /** Schedules the next check, replacing any that is already scheduled. Call on the renewal thread. */
     private void lookAfter(long millis) {
         if (next != null) {
             next.cancel(false);
@@ -135,7 +136,10 @@ final class Renewal implements AutoCloseable {
         }
     }
 
-    /** A look that failed is made again soon: a newcomer's first may come before it can ask the cluster anything. */
+    /**
+     * Runs a check and schedules the next one. A failed check is retried soon with backoff, because a joining node's
+     * first check may run before it can reach the cluster.
+     */
     private void lookRegularly() {
         asked.set(false);
         long intervalMillis = settings.interval().toMillis();
@@ -163,7 +167,7 @@ final class Renewal implements AutoCloseable {
             return true;
         } catch (IOException e) {
             String failure = String.valueOf(e.getMessage());
-            if (!failure.equals(failureTold)) { // a night without a leader is one line
+            if (!failure.equals(failureTold)) { // log each error once, so that a long outage produces one line
                 failureTold = failure;
                 LOG.info("certificates could not be looked after and will be soon: {}", failure);
             }
@@ -173,13 +177,15 @@ final class Renewal implements AutoCloseable {
         return false;
     }
 
-    /** Does what is due. */
+    /**
+     * Updates the trusted CAs, renews due certificates, publishes this node's certificate and prunes expired records.
+     */
     synchronized void look() throws IOException, CertificateException {
-        // What is applied here may be old, as at a start; an authority long dropped must not be believed again.
+        // The local records may be stale, for example at startup, and a dropped CA must not become trusted again.
         Waits.get(records.sync(), "reading the cluster's records");
         believe(authorities.believed());
         warnOfAuthority();
-        Set<String> opened = keepKeys(); // first: with a new certificate its share is lost
+        Set<String> opened = keepKeys(); // before renewal: the key share is encrypted for the current certificate's key
         IOException failure = renew(this::isDue);
         tell(opened);
         List<SystemTxn.Change> forgotten = new Revocations(records, clock).forgotten();
@@ -209,7 +215,10 @@ final class Renewal implements AutoCloseable {
         return opened;
     }
 
-    /** Each role for itself: what is wrong with one keeps no other from its renewal. Returns what went wrong first, null for nothing. */
+    /**
+     * Renews each role's certificate if it is due. A failure for one role does not affect the others. Returns the first
+     * failure, or null if there was none.
+     */
     private @Nullable IOException renew(Predicate<Credentials> due) {
         IOException failure = null;
         for (CertificateRole role : CertificateRole.values()) {
@@ -232,7 +241,7 @@ final class Renewal implements AutoCloseable {
             credentials = directory.credentials(role);
         } catch (IOException e) {
             if (Thread.currentThread().isInterrupted()) {
-                throw e; // this node is stopping, and nothing is wrong with its files
+                throw e; // the node is stopping; the files are not at fault
             }
             LOG.warn("key and certificate are made anew: {}", e.getMessage());
             issueAnew(role);
@@ -248,7 +257,10 @@ final class Renewal implements AutoCloseable {
         }
     }
 
-    /** What a rotation of the authority waits for, and what {@code certs status} shows. */
+    /**
+     * Publishes this node's certificate and trusted CAs in the system records. CA rotation waits for this record, and
+     * {@code certs status} displays it.
+     */
     private void tell(Set<String> opened) throws IOException {
         Credentials shown = identity.shown().orElse(null);
         LeafIdentity self = self().orElse(null);
@@ -278,10 +290,11 @@ final class Renewal implements AutoCloseable {
                 .map(holder -> denyList.denies(certificate, holder))
                 .orElseGet(() -> denyList.denies(certificate));
         if (denied) {
-            return false; // a revoked holder does not help itself
+            return false; // a revoked holder must not issue itself a new certificate
         }
         boolean late = !clock.instant().isBefore(settings.renewalOf(certificate)) && canLiveLonger(certificate);
-        // It was issued while this clock was ahead: clients take it as little as an old one.
+        // A certificate issued while this clock was ahead is not valid yet, so clients reject it just like an expired
+        // one.
         boolean early = clock.instant()
                         .plus(ReloadingTrust.NOT_YET)
                         .isBefore(certificate.getNotBefore().toInstant())
@@ -293,8 +306,8 @@ final class Renewal implements AutoCloseable {
     }
 
     /**
-     * Before the authority began there was no cluster: a host that keeps no time while it is off has not been told yet what time it is. What is
-     * issued now would have ended for everybody else.
+     * Returns whether the local clock is earlier than the CA's start of validity, as on a host without a hardware clock
+     * that has not synchronized yet. A certificate issued now would appear expired to all other hosts.
      */
     private boolean isClockBehind() {
         return signing()
@@ -303,7 +316,10 @@ final class Renewal implements AutoCloseable {
                 .isPresent();
     }
 
-    /** One that ends together with its authority has no longer successor. */
+    /**
+     * Returns whether a new certificate would expire later than this one, which is not the case if this one expires
+     * with its CA.
+     */
     private boolean canLiveLonger(X509Certificate certificate) {
         return signing()
                 .map(X509Certificate::getNotAfter)
@@ -315,7 +331,7 @@ final class Renewal implements AutoCloseable {
         return authorities.believed().stream().findFirst();
     }
 
-    /** Once a day: what nobody does about it ends every client's connection. */
+    /** Logs a daily warning in the last 60 days before the CA expires, because its expiry disconnects all clients. */
     private void warnOfAuthority() {
         Instant end =
                 signing().map(authority -> authority.getNotAfter().toInstant()).orElse(Instant.MAX);
@@ -346,12 +362,15 @@ final class Renewal implements AutoCloseable {
         return role == CertificateRole.NODE ? Optional.empty() : clientIssuer;
     }
 
-    /** Who this node is; empty before it shows anything. */
+    /** Returns this node's identity, or empty if it has no certificate yet. */
     private Optional<LeafIdentity> self() {
         return identity.shown().flatMap(shown -> LeafIdentity.of(shown.certificate()));
     }
 
-    /** A newcomer brings only its own certificate: those for clients and administrators are made here. */
+    /**
+     * Issues a certificate to replace a missing or unreadable one. A joining node receives only its node certificate,
+     * so its client and admin certificates are also created here.
+     */
     private void issueAnew(CertificateRole role) throws IOException, CertificateException {
         LeafIdentity self = self().orElse(null);
         if (self == null || denyList.denies(self.memberId())) {
@@ -371,7 +390,8 @@ final class Renewal implements AutoCloseable {
         long keptBy = self().map(LeafIdentity::memberId).orElse(holder.memberId());
         KeyPair keys = LeafCertificates.newKeys();
         Issue issue = AuthorityRecords.issue(issuer, keys.getPublic(), holder, keptBy, settings, clock.instant());
-        directory.prepare(holder.role(), keys.getPrivate()); // else each try on a full disk would leave a record
+        // write the key first, or each retry on a full disk would leave a record
+        directory.prepare(holder.role(), keys.getPrivate());
         Waits.get(records.commit(new SystemTxn(List.of(), List.of(issue.remembered()))), "recording a new certificate");
         Credentials renewed = new Credentials(keys.getPrivate(), issue.chain());
         directory.store(holder.role(), renewed);
@@ -385,7 +405,7 @@ final class Renewal implements AutoCloseable {
                 renewed.certificate().getNotAfter().toInstant());
     }
 
-    /** When it returns, no file is being written any more. */
+    /** Stops the renewal thread and waits up to ten seconds for it to finish writing files. */
     @Override
     public void close() {
         thread.shutdownNow();

@@ -6,11 +6,11 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * How a node's certificates are made and when they are replaced.
+ * The settings for issuing and renewing a node's certificates.
  *
- * @param hosts where the node is reached, as it stands in URLs
- * @param lifetime of each new certificate
- * @param renewAt the part of its life after which a certificate is replaced, between 0 and 1
+ * @param hosts the node's IP addresses and host names
+ * @param lifetime the validity period of each new certificate
+ * @param renewAt the fraction of its lifetime after which a certificate is renewed, between 0 and 1
  */
 public record RenewalSettings(List<String> hosts, Duration lifetime, double renewAt) {
     public static final double RENEW_AT = 0.67;
@@ -32,19 +32,22 @@ public record RenewalSettings(List<String> hosts, Duration lifetime, double rene
         }
     }
 
-    /** Of a year, renewed after two thirds of it. */
+    /** Returns the default settings: a lifetime of one year, with renewal after two thirds of it. */
     public static RenewalSettings of(List<String> hosts) {
         return new RenewalSettings(hosts, LeafCertificates.LIFETIME, RENEW_AT);
     }
 
-    /** When {@code certificate} is to be replaced. Its life counts from when it was issued: it is back-dated. */
+    /**
+     * Returns the time at which {@code certificate} is due for renewal. The lifetime counts from the time of issue, not
+     * from the backdated start of validity.
+     */
     Instant renewalOf(X509Certificate certificate) {
         Instant issued = certificate.getNotBefore().toInstant().plus(LeafCertificates.BACK_DATED);
         Instant end = certificate.getNotAfter().toInstant();
         return issued.plusMillis((long) (Duration.between(issued, end).toMillis() * renewAt));
     }
 
-    /** How often to look. */
+    /** Returns the interval between renewal checks. */
     Duration interval() {
         Duration part = lifetime.dividedBy(LOOKS_A_LIFE);
         return part.compareTo(LOOK_MAX) > 0 ? LOOK_MAX : part.compareTo(LOOK_MIN) < 0 ? LOOK_MIN : part;

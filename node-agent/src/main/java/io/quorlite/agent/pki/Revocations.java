@@ -18,9 +18,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes certificates out of use before they end. Every member drops connections of their holders within seconds. A member is denied by its id,
- * too. Note what this cannot do: a member has held the key that opens the authority's, so one that was taken over by an
- * attacker is shut out for good only by a new authority.
+ * Revokes certificates. Every member closes the holders' connections within seconds. A member is also revoked by its
+ * ID. Revocation is not enough for a compromised member, because it held the key-encryption key for the CA's private
+ * key: only a CA rotation locks it out permanently.
  */
 public final class Revocations {
     private final SystemRecords records;
@@ -34,11 +34,15 @@ public final class Revocations {
     /**
      * The record of a revocation.
      *
-     * @param notAfter seconds; when the certificate ends by itself, 0 for a member's id, which stays
+     * @param notAfter the certificate's expiry in seconds since the epoch; 0 for a member ID, whose revocation is
+     *     permanent
      */
     public record Revoked(String name, String reason, long at, long notAfter) {}
 
-    /** What revokes a member, every certificate of its that has not ended, and those whose keys lie in its directory. */
+    /**
+     * Returns the changes that revoke a member, its unexpired certificates, and the certificates whose keys are stored
+     * in its directory. The list is capped to fit in one transaction.
+     */
     public List<Change> ofMember(long memberId, String reason) {
         String id = LeafIdentity.hex(memberId);
         List<Change> changes = new ArrayList<>();
@@ -56,8 +60,9 @@ public final class Revocations {
     }
 
     /**
-     * What is still to be done until nobody believes these members, nor a certificate whose key lies in the directory of one: as many
-     * changes as it takes. First the members, who are denied whatever certificate they have, then the newest certificates.
+     * Returns the changes still needed to revoke these members and the certificates whose keys are stored in their
+     * directories. The list may exceed one transaction. Member IDs come first, because they override any certificate,
+     * followed by the certificates, newest first.
      */
     public List<Change> left(Set<Long> memberIds, String reason) {
         List<Change> changes = new ArrayList<>();
@@ -77,7 +82,7 @@ public final class Revocations {
         return changes;
     }
 
-    /** What revokes the client and administrator certificates of a name that are not revoked yet. */
+    /** Returns the changes that revoke all still valid client and admin certificates with the given name. */
     public List<Change> ofHolder(String name, String reason) {
         return living(certificate ->
                         certificate.memberId() == null && certificate.name().equals(name))
@@ -85,7 +90,7 @@ public final class Revocations {
                 .toList();
     }
 
-    /** Those that somebody believes, the newest first. */
+    /** Returns the matching certificates that are neither expired nor revoked, newest first. */
     private Stream<IssuedCertificate> living(Predicate<IssuedCertificate> among) {
         Instant now = clock.instant();
         return new AuthorityRecords(records)
@@ -100,7 +105,7 @@ public final class Revocations {
         return records.get(DenyList.RECORDS + what).isPresent();
     }
 
-    /** Since when a member is denied, in seconds; empty for one that is not. */
+    /** Returns the time of the member's revocation in seconds since the epoch, or empty if it is not revoked. */
     public OptionalLong deniedSince(long memberId) {
         return records.get(DenyList.RECORDS + DenyList.MEMBER + LeafIdentity.hex(memberId))
                 .map(found ->
@@ -114,8 +119,8 @@ public final class Revocations {
     }
 
     /**
-     * What forgets certificates that have ended, and that they were revoked: nobody believes them anyway. That a member is denied stays, since
-     * a member's certificate counts for the others beyond its end.
+     * Returns the changes that delete the issue and revocation records of long-expired certificates, which are rejected
+     * anyway. Member revocations are never deleted, because peers accept a member's certificate after its expiry.
      */
     List<Change> forgotten() {
         Instant mine = clock.instant().minus(PeerIdentityCheck.OUTLIVES).minus(PeerIdentityCheck.OUTLIVES);
@@ -132,8 +137,9 @@ public final class Revocations {
     }
 
     /**
-     * A time that another member's clock has passed, too, where there is another: a clock that runs years ahead would bring back what was
-     * revoked. Members show their clocks by when their certificates were issued.
+     * Returns a time that at least two members' clocks have passed (one, in a single-node cluster), judging by their
+     * certificates' start times. Otherwise one clock that is years ahead could prune the revocations of certificates
+     * that are still valid.
      */
     private Instant secondLatestStart() {
         List<Instant> starts = NodeCertificate.all(records).stream()

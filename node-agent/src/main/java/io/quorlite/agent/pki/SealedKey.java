@@ -9,8 +9,8 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Seals the authority's private key, so that it can lie in records that are copied and backed up: AES-256-GCM with the
- * key-encryption key that members keep in a file of their own.
+ * Encrypts a CA's private key so that it can be stored in system records, which are replicated and backed up. Uses
+ * AES-256-GCM with the key-encryption key that each member keeps in a local file. The format is:
  *
  * <pre>
  * version u8 = 1 | nonce 12 | ciphertext | tag 16
@@ -24,7 +24,12 @@ final class SealedKey {
 
     private SealedKey() {}
 
-    /** @param purpose what is sealed, so that one sealed text cannot be put in the place of another */
+    /**
+     * Encrypts a secret.
+     *
+     * @param purpose associated data that identifies the secret, so that one ciphertext cannot be substituted for
+     *     another
+     */
     static Bytes seal(KeyEncryptionKey kek, byte[] secret, String purpose) {
         byte[] nonce = new byte[NONCE_LENGTH];
         new SecureRandom().nextBytes(nonce);
@@ -40,7 +45,11 @@ final class SealedKey {
         }
     }
 
-    /** @throws GeneralSecurityException if it was sealed with another key, for another purpose, or was changed */
+    /**
+     * Decrypts a secret.
+     *
+     * @throws GeneralSecurityException if the key or the purpose is wrong, or the ciphertext was modified
+     */
     static byte[] open(KeyEncryptionKey kek, Bytes sealed, String purpose) throws GeneralSecurityException {
         byte[] all = sealed.unsafeArray();
         if (all.length < HEAD + TAG_BITS / 8 || all[0] != VERSION) {

@@ -22,10 +22,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys that open the authorities' keys, as one member has them. Each authority has its own, so that whoever was thrown out before an
- * authority was made opens nothing with what it has. While one replaces the other, the records carry a share for each member, and each
- * keeps the keys in its directory before it says that it believes the next authority. Thread-safe but for {@link #keep}, which is for the one
- * thread that looks after the directory's certificates.
+ * Manages one member's key-encryption keys, which decrypt the CAs' private keys. Each CA has its own, so a member that
+ * was removed before a CA was created cannot decrypt that CA's key. During a CA rotation the system records hold a
+ * {@link KeyShare} for each member, and each member stores the keys in its directory before it reports that it trusts
+ * the next CA. Thread-safe except for {@link #keep}, which only the thread that manages the directory's certificates
+ * may call.
  */
 public final class SealingKeys {
     private final PkiDirectory directory;
@@ -37,9 +38,9 @@ public final class SealingKeys {
     }
 
     /**
-     * The key that opens the key of the authority that signs now.
+     * Returns the key-encryption key of the current signing CA.
      *
-     * @throws CertificateException if this member has none that does
+     * @throws CertificateException if this member does not have that key
      */
     public KeyEncryptionKey signing() throws IOException, CertificateException {
         for (SystemRecord found : records.list(AuthorityRecords.AUTHORITIES)) {
@@ -53,10 +54,10 @@ public final class SealingKeys {
     }
 
     /**
-     * Keeps the keys of all authorities that there are, and in {@code kek} that of the one that signs. Each step leaves all that was there
-     * until nothing needs it, so that a crash between two costs no key.
+     * Stores the key-encryption keys of all recorded CAs in the directory, with the signing CA's key in {@code kek}. A
+     * key is deleted only once it is no longer needed, so a crash between steps loses no key.
      *
-     * @return the pins of the authorities whose keys this member can open
+     * @return the pins of the CAs whose private keys this member can decrypt
      */
     Set<String> keep() throws IOException {
         Set<String> opened = new HashSet<>();
@@ -117,9 +118,10 @@ public final class SealingKeys {
     }
 
     /**
-     * The key for a new authority, with a share of it for each member.
+     * The key-encryption key for a new CA, with a key share for each member.
      *
-     * @param shares none where a member's version knows of none: then it is the key that all have
+     * @param shares null if some member's version does not support key shares; {@code key} is then the existing key
+     *     that all members have
      */
     record Next(KeyEncryptionKey key, @Nullable Map<String, KeyShare> shares) {}
 
@@ -130,8 +132,8 @@ public final class SealingKeys {
     }
 
     /**
-     * While there are two authorities: gives a share to each member that has come, or has got another certificate, since shares were made.
-     * Blocks until that is recorded.
+     * During a CA rotation, creates key shares for members that have joined or renewed their certificates since the
+     * shares were made. Blocks until the shares are committed.
      */
     void share(Set<Long> members) throws IOException {
         List<SystemRecord> all = records.list(AuthorityRecords.AUTHORITIES);
@@ -154,7 +156,10 @@ public final class SealingKeys {
         }
     }
 
-    /** For those of {@code members} that have told their key; what {@code known} has for it stays. */
+    /**
+     * Returns a key share for each of {@code members} that has published its public key. Reuses the shares in
+     * {@code known} that still match.
+     */
     private Map<String, KeyShare> shares(KeyEncryptionKey key, Set<Long> members, Map<String, KeyShare> known) {
         Map<String, KeyShare> shares = new HashMap<>();
         for (long member : members) {

@@ -7,7 +7,10 @@ import java.security.PublicKey;
 import java.security.cert.X509Certificate;
 import java.util.HexFormat;
 
-/** SHA-256 of a public key in its SubjectPublicKeyInfo form (RFC 7469): names a key whatever certificate it is in. */
+/**
+ * The SHA-256 hash of a public key's SubjectPublicKeyInfo (RFC 7469). It identifies a key independently of any
+ * certificate.
+ */
 public record SpkiPin(Bytes sha256) {
     public static final int LENGTH = 32;
     private static final String PREFIX = "sha256:";
@@ -26,7 +29,7 @@ public record SpkiPin(Bytes sha256) {
         return of(certificate.getPublicKey());
     }
 
-    /** Reads {@code sha256:} and 64 hexadecimal digits. */
+    /** Parses {@code sha256:} followed by 64 hexadecimal digits. */
     public static SpkiPin parse(String text) {
         if (!text.matches("sha256:[0-9a-fA-F]{64}")) {
             throw new IllegalArgumentException("not sha256: and 64 hexadecimal digits: '" + text + "'");
@@ -38,7 +41,7 @@ public record SpkiPin(Bytes sha256) {
         return HexFormat.of().formatHex(sha256.unsafeArray());
     }
 
-    /** For people: enough to compare by eye. */
+    /** Returns an abbreviated form for visual comparison. */
     public String brief() {
         String hex = hex();
         return PREFIX + hex.substring(0, 4) + "…" + hex.substring(60);

@@ -7,13 +7,18 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Waits for the cluster in bounded time, where a thread may. */
+/** Waits up to 30 seconds for a datastore operation. Use only on threads that may block. */
 final class Waits {
     private static final Duration MAX = Duration.ofSeconds(30);
 
     private Waits() {}
 
-    /** @throws IOException with the reason why {@code what} did not come about, as far as is known */
+    /**
+     * Waits for the future's result.
+     *
+     * @param what a description of the operation, for the error message
+     * @throws IOException if the operation fails, times out or is interrupted
+     */
     static <T> T get(CompletableFuture<T> future, String what) throws IOException {
         try {
             return future.get(MAX.toMillis(), TimeUnit.MILLISECONDS);

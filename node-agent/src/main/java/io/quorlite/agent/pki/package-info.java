@@ -1,7 +1,7 @@
 /**
- * The cluster's certificates: the authority that signs them, what each node keeps of them on disk, who is believed and
- * who is denied, renewal and replacement while everything runs. Private keys never leave the node they were made on;
- * the authority's key is replicated sealed.
+ * The cluster's public key infrastructure: the CA, each node's certificate files, trust and revocation, and online
+ * certificate renewal and CA rotation. A leaf certificate's private key never leaves the node that generated it; the
+ * CA's private key is replicated in encrypted form.
  */
 @NullMarked
 package io.quorlite.agent.pki;

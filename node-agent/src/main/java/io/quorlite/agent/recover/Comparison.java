@@ -4,14 +4,16 @@ import io.quorlite.agent.refusal.ExitCode;
 import io.quorlite.agent.refusal.Refusal;
 import java.util.List;
 
-/** Whether this replica is the one to go on with. Pure. */
+/** Checks whether a replica is the most up to date one, and so the right one to recover from. Pure. */
 public final class Comparison {
     private Comparison() {}
 
     /**
-     * @param own the replica that is to become the cluster
-     * @param others those that could be looked at
-     * @throws Refusal if one of them reaches further, or is of another cluster
+     * Checks that no other known replica has a more up-to-date Raft log.
+     *
+     * @param own the replica that is to become the new cluster
+     * @param others the other replicas that could be inspected
+     * @throws Refusal if another replica's log is more up to date, or belongs to another cluster
      */
     public static void requireBest(LogReach own, List<LogReach> others) {
         for (LogReach other : others) {
@@ -36,7 +38,7 @@ public final class Comparison {
         }
     }
 
-    /** The members whose logs could not be looked at: what only they have is lost. */
+    /** Returns the names of the members whose logs were not inspected. Entries that only they have will be lost. */
     public static List<String> unseen(LogReach own, List<LogReach> others) {
         return own.members().stream()
                 .filter(name -> !name.equals(own.name())

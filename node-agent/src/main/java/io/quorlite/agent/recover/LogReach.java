@@ -4,11 +4,11 @@ import io.quorlite.datastore.LogPosition;
 import java.util.List;
 
 /**
- * How far a stopped member's log reaches; as {@code recover inspect} writes it, so that it can be carried to another
- * host.
+ * The end position of a stopped member's Raft log, in the form that {@code recover inspect} writes for comparison on
+ * another host.
  *
- * @param clusterId sixteen hexadecimal digits, as is {@code memberId}
- * @param members the names of the members that it knows
+ * @param clusterId 16 hexadecimal digits, as is {@code memberId}
+ * @param members the names of the members in this member's configuration
  */
 public record LogReach(
         String clusterId,
@@ -29,7 +29,10 @@ public record LogReach(
                 position.members().stream().map(member -> member.name()).toList());
     }
 
-    /** The order by which Raft votes: everything acknowledged that is in the other log is in this one. */
+    /**
+     * Returns whether this log is at least as up to date as {@code other}, by Raft's election rule: last term first,
+     * then last index.
+     */
     public boolean reachesAsFarAs(LogReach other) {
         return lastTerm > other.lastTerm || lastTerm == other.lastTerm && lastIndex >= other.lastIndex;
     }

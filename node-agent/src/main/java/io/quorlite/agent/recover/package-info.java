@@ -1,4 +1,4 @@
-/** What is left to do after a majority was lost for good: which replica to go on with, and how. */
+/** Recovery after a permanent loss of quorum: choosing the replica from which to rebuild the cluster. */
 @NullMarked
 package io.quorlite.agent.recover;
 

@@ -28,7 +28,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** One call of each kind that a kube-apiserver makes, and two with JSON, to a node that serves in plain text. */
+/**
+ * The training workload for class loading: one call of each kind that kube-apiserver makes, and two JSON gateway calls,
+ * against a node without TLS.
+ */
 public final class EtcdCalls {
     private static final long CALL_SECONDS = 10;
     private static final long SILENT_MILLIS = 300;
@@ -36,7 +39,11 @@ public final class EtcdCalls {
 
     private EtcdCalls() {}
 
-    /** @throws io.grpc.StatusRuntimeException what a call was answered with, if not with success within ten seconds */
+    /**
+     * Makes the calls.
+     *
+     * @throws io.grpc.StatusRuntimeException if a call fails or times out
+     */
     public static void make(String host, int port) throws IOException, InterruptedException {
         ManagedChannel channel =
                 NettyChannelBuilder.forAddress(host, port).usePlaintext().build();
@@ -50,7 +57,10 @@ public final class EtcdCalls {
         }
     }
 
-    /** A call that nobody answers: what only clients need is then not in between what a node needs for each call. */
+    /**
+     * Loads the gRPC client's classes first, with a call that gets no response, so that they are not interleaved with
+     * the classes that a node needs for each request.
+     */
     private static void loadClient(String host) throws IOException {
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getByName(host))) {
             ManagedChannel channel = NettyChannelBuilder.forAddress(host, silent.getLocalPort())
@@ -61,14 +71,14 @@ public final class EtcdCalls {
                         .withDeadlineAfter(SILENT_MILLIS, TimeUnit.MILLISECONDS)
                         .status(StatusRequest.getDefaultInstance());
             } catch (StatusRuntimeException unanswered) {
-                // as it must be
+                // expected: the socket never responds
             } finally {
                 channel.shutdownNow();
             }
         }
     }
 
-    /** Without a client of the JDK's, whose classes a node has no use for. */
+    /** Sends a POST over a raw socket. The JDK's HTTP client would load classes that a node does not need. */
     private static void post(String host, int port, String path, String json) throws IOException {
         try (Socket socket = new Socket(host, port)) {
             socket.setSoTimeout((int) TimeUnit.SECONDS.toMillis(CALL_SECONDS));
@@ -87,7 +97,7 @@ public final class EtcdCalls {
                 .withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS)
                 .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(60).build())
                 .getID();
-        CountDownLatch events = new CountDownLatch(2); // that it was created, and the put
+        CountDownLatch events = new CountDownLatch(2); // the "created" response and the put event
         StreamObserver<WatchRequest> watch = WatchGrpc.newStub(channel).watch(counting(events));
         watch.onNext(WatchRequest.newBuilder()
                 .setCreateRequest(WatchCreateRequest.newBuilder().setKey(KEY).setPrevKv(true))
@@ -117,7 +127,10 @@ public final class EtcdCalls {
                 .status(StatusRequest.getDefaultInstance());
     }
 
-    /** As a kube-apiserver changes an object that it knows of {@code revision}. */
+    /**
+     * Returns the compare-and-swap transaction with which kube-apiserver updates an object last seen at
+     * {@code revision}.
+     */
     static TxnRequest update(PutRequest put, long revision) {
         return TxnRequest.newBuilder()
                 .addCompare(Compare.newBuilder()

@@ -25,9 +25,12 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** What a node is asked all day, so often that its JVM compiles the code for it: puts, updates, gets and lists, under a watch. */
+/**
+ * The training workload for the JIT compiler: puts, updates, gets and lists under a watch, repeated often enough that
+ * the node's hot paths are compiled.
+ */
 public final class OrdinaryCalls {
-    /** Some at a time, so that writes share entries of the log. */
+    /** The number of concurrent clients. There are several so that writes are batched into shared log entries. */
     private static final int CLIENTS = 4;
 
     private static final int KEYS = 50;
@@ -39,9 +42,11 @@ public final class OrdinaryCalls {
     private OrdinaryCalls() {}
 
     /**
-     * @param pki the node's certificates; null where it serves in plain text
-     * @param rounds how often each call is made
-     * @throws ExecutionException with what a call was answered with, if not with success
+     * Runs the workload.
+     *
+     * @param pki the node's certificate directory; null if the node does not use TLS
+     * @param rounds the number of times that each call is made
+     * @throws ExecutionException if a call fails
      */
     public static void make(String host, int port, @Nullable Path pki, int rounds)
             throws IOException, InterruptedException, ExecutionException {

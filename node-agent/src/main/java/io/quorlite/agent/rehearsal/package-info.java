@@ -1,4 +1,4 @@
-/** What a client does in a node's first seconds, done once for the archive of classes. */
+/** Client workloads for the training run that builds the JVM's CDS archive or AOT cache. */
 @NullMarked
 package io.quorlite.agent.rehearsal;
 

@@ -9,13 +9,15 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** What root has made in a node's directory, which the account that the node runs under could not open. */
+/** Transfers root-owned files in a node's directory to the service account, which could not open them otherwise. */
 final class HandedOver {
     private static final String ATTRIBUTES = "unix:uid,nlink";
 
     private HandedOver() {}
 
-    /** Gives all of root's below {@code directory}, and that itself, to an account. Links are not followed. */
+    /**
+     * Changes the owner of {@code directory} and of all files below it that root owns. Does not follow symbolic links.
+     */
     static void to(int user, int group, Path directory) throws IOException {
         try (Stream<Path> files = Files.walk(directory)) {
             for (Path file : files.toList()) {
@@ -29,7 +31,8 @@ final class HandedOver {
     private static void give(int user, int group, Path file) throws IOException {
         try {
             Map<String, Object> found = Files.readAttributes(file, ATTRIBUTES, LinkOption.NOFOLLOW_LINKS);
-            // The account may have made it another name of a file of root's elsewhere.
+            // Skip files with several hard links: the service account could have linked a root-owned file from
+            // elsewhere.
             boolean own = Files.isDirectory(file, LinkOption.NOFOLLOW_LINKS)
                     || Integer.valueOf(1).equals(found.get("nlink"));
             if (own && Integer.valueOf(0).equals(found.get("uid"))) {
@@ -37,7 +40,7 @@ final class HandedOver {
                 Files.setAttribute(file, "unix:uid", user, LinkOption.NOFOLLOW_LINKS);
             }
         } catch (NoSuchFileException e) {
-            return; // gone meanwhile
+            return; // deleted in the meantime
         }
     }
 }

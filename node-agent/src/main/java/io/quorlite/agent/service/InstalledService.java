@@ -16,24 +16,24 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A service that is installed for a data directory, under the init system that runs this host.
+ * A system service that is installed for a data directory under this host's init system.
  *
- * @param account that the node runs under
+ * @param account the user that the node runs as
  */
 public record InstalledService(String name, boolean systemd, Path file, Path directory, String account) {
-    /** Where systemd looks for units: what an operator has written goes before what a package brings. */
+    /** The systemd unit directories in order of precedence: an operator's units override a package's. */
     private static final List<Path> UNITS = List.of(Path.of("/etc/systemd/system"), Path.of("/usr/lib/systemd/system"));
 
     private static final Pattern ACCOUNT = Pattern.compile("^(?:User=|command_user=\")([^\"\\s]+)", Pattern.MULTILINE);
     private static final int WORDS_MAX = 100;
 
-    /** How often a node that somebody waits for may end before it has served. */
+    /** The number of automatic restarts after which a start counts as failed. */
     private static final int RESTARTS_MAX = 2;
 
     /**
-     * A start that came to nothing, and that nobody repeats.
+     * The result of a process that has exited, such as a failed start that will not be retried.
      *
-     * @param words what it said, in lines
+     * @param words the lines of the process's output
      */
     public record Ended(int exitValue, List<String> words) {
         public Ended {
@@ -55,7 +55,7 @@ public record InstalledService(String name, boolean systemd, Path file, Path dir
         return Files.isExecutable(Path.of("/sbin/openrc-run")) ? InitSystem.OPENRC : InitSystem.NONE;
     }
 
-    /** Empty where none is installed for this very directory. */
+    /** Returns the service installed for exactly this data directory, or empty if there is none. */
     public static Optional<InstalledService> of(DataFolder folder) throws IOException {
         InitSystem initSystem = initSystem();
         if (initSystem == InitSystem.NONE) {
@@ -77,18 +77,22 @@ public record InstalledService(String name, boolean systemd, Path file, Path dir
         return Optional.empty();
     }
 
-    /** Whether it came with a package, whose it is to remove the file. */
+    /** Returns whether the service file belongs to an OS package, and so must be removed by the package manager. */
     public boolean packaged() {
         return file.startsWith("/usr");
     }
 
-    /** Starts the node, with what root has made for it in its directory. */
+    /**
+     * Starts the service. If run as root, first transfers root-owned files in the data directory to the service
+     * account.
+     */
     public void start() throws IOException, InterruptedException {
         if (System.getProperty("user.name").equals("root") && Files.isDirectory(directory)) {
             HandedOver.to(number("-u"), number("-g"), directory);
         }
         if (systemd) {
-            // Whoever asks for a start has mended what was wrong. It fails for a unit that systemd has not loaded.
+            // A manual start implies that the earlier failure was fixed. Ignore the result: reset-failed fails for a
+            // unit that is not loaded.
             var unused = process(List.of("systemctl", "reset-failed", name));
         }
         run(systemd ? List.of("systemctl", "start", name) : List.of("rc-service", name, "start"));
@@ -98,7 +102,10 @@ public record InstalledService(String name, boolean systemd, Path file, Path dir
         return Integer.parseInt(output(List.of("id", kind, account)).strip());
     }
 
-    /** Empty while the node runs, or may yet. One that has ended again and again is not started any more. */
+    /**
+     * Returns the service's failure, or empty while it is running or may still start. Stops a systemd service that is
+     * in a restart loop.
+     */
     public Optional<Ended> ended() throws IOException, InterruptedException {
         if (!systemd) {
             Path log = new DataFolder(directory).log();
@@ -135,7 +142,7 @@ public record InstalledService(String name, boolean systemd, Path file, Path dir
         return Optional.of(new Ended(exitValue, words.lines().toList()));
     }
 
-    /** Where a person reads what the node says. */
+    /** Returns the command or file path with which an operator can read the node's log. */
     public String log() {
         return systemd
                 ? "journalctl --unit " + name
@@ -147,17 +154,20 @@ public record InstalledService(String name, boolean systemd, Path file, Path dir
     }
 
     /**
-     * What it starts at the moment, so that {@link #define} can have it so again.
+     * Returns the service's current definition, which {@link #define} can later restore.
      *
-     * @param command of the running node, its launcher or a JVM with options: a link that the service starts may lead to
-     *     another version by then
+     * @param command the running node's launcher, or its JVM with options. A launcher is written into the definition,
+     *     because a symlink in the definition may point to another version by the time it is restored
      */
     public String definition(List<String> command) throws IOException {
         String text = Files.readString(file);
         return command.size() == 1 ? ServiceText.startingWith(systemd, text, Path.of(command.get(0))) : text;
     }
 
-    /** What has it start {@code program}, with the settings that it has now; empty for what its package says. */
+    /**
+     * Returns a definition that starts {@code program} with the service's current settings. Returns an empty string if
+     * the package's own unit already does that.
+     */
     public String definition(ServiceProgram program) throws IOException {
         String now = Files.readString(file);
         if (Files.exists(unitOfPackage()) && program.launcher().equals(ServiceProgram.PACKAGED)) {
@@ -169,13 +179,16 @@ public record InstalledService(String name, boolean systemd, Path file, Path dir
         return ServiceText.withSettingsOf(systemd, made.content(), now);
     }
 
-    /** Says what it starts, from the next start on. */
+    /**
+     * Writes the service's definition, which takes effect at the next start. An empty definition reverts to the
+     * package's systemd unit.
+     */
     public void define(String definition) throws IOException, InterruptedException {
         if (!systemd) {
             DurableFile.replace(file, definition, "rwxr-xr-x");
             return;
         }
-        Path own = UNITS.get(0).resolve(name + ".service"); // goes before the package's
+        Path own = UNITS.get(0).resolve(name + ".service"); // overrides the package's unit
         if (definition.isEmpty()) {
             DurableFile.delete(own);
         } else {
@@ -188,21 +201,25 @@ public record InstalledService(String name, boolean systemd, Path file, Path dir
         return UNITS.get(1).resolve(name + ".service");
     }
 
-    /** The commands that make the host forget it; the data stays. */
+    /** Returns the commands that stop and disable the service. They do not delete data. */
     public List<List<String>> disable() {
         return systemd
                 ? List.of(List.of("systemctl", "disable", "--now", name))
                 : List.of(List.of("rc-service", name, "stop"), List.of("rc-update", "delete", name));
     }
 
-    /** The last lines of what the init system has kept of its output; only systemd keeps any. */
+    /** Returns the last lines of the service's systemd journal, or an empty string under OpenRC. */
     public String journal(int lines) throws IOException, InterruptedException {
         return systemd
                 ? output(List.of("journalctl", "--unit", name, "--lines", String.valueOf(lines), "--no-pager"))
                 : "";
     }
 
-    /** @throws Refusal if the command fails, with what it said */
+    /**
+     * Runs a command.
+     *
+     * @throws Refusal with the command's output if it fails
+     */
     public static void run(List<String> command) throws IOException, InterruptedException {
         var unused = output(command);
     }

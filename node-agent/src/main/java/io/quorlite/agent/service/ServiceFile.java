@@ -9,27 +9,31 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A service's definition. Pure.
+ * A generated systemd unit or OpenRC script. Pure.
  *
- * @param path where it goes
- * @param enable the commands that make the host know it
+ * @param path the path at which to install the file
+ * @param enable the commands that register and enable the service
  */
 public record ServiceFile(Path path, String name, String content, boolean executable, List<List<String>> enable) {
-    /** Hand-over included, a node stops well within it. */
+    /** The stop timeout, which is ample for a graceful shutdown including the leadership transfer. */
     private static final int STOP_SECONDS = 60;
 
-    /** Needs no quotes. */
+    /** Matches a word that needs no quoting. */
     private static final Pattern PLAIN = Pattern.compile("[\\p{L}\\p{N}/._@%+=,:~-]+");
 
-    /** The name of the service of {@code folder}: with several on one host, the directory's is in it. */
+    /**
+     * Returns the service name for {@code folder}. It includes a non-default directory name, so that one host can run
+     * several nodes.
+     */
     static String name(DataFolder folder) {
         Path last = folder.root().getFileName();
         return last == null || last.toString().equals("node-agent")
                 ? "node-agent"
-                : "node-agent-" + last.toString().replaceAll("[^A-Za-z0-9:_.@-]", "-"); // what systemd has in names
+                // the characters that systemd allows in unit names
+                : "node-agent-" + last.toString().replaceAll("[^A-Za-z0-9:_.@-]", "-");
     }
 
-    /** Whether {@code content} is of the service of {@code folder}. */
+    /** Returns whether the service definition {@code content} uses {@code folder} as its data directory. */
     public static boolean isOf(DataFolder folder, String content) {
         return content.contains("--data-dir " + unitWord(folder.root()))
                 || content.contains("--data-dir " + shellWord(folder.root()));
@@ -39,7 +43,11 @@ public record ServiceFile(Path path, String name, String content, boolean execut
         return systemd ? systemd(folder, program, user) : openRc(folder, program, user);
     }
 
-    /** @param user the account it runs under, which owns the data directory */
+    /**
+     * Generates a systemd unit.
+     *
+     * @param user the user that runs the node and owns the data directory
+     */
     public static ServiceFile systemd(DataFolder folder, ServiceProgram program, String user) {
         String name = name(folder);
         Path root = folder.root();
@@ -118,7 +126,11 @@ public record ServiceFile(Path path, String name, String content, boolean execut
                 List.of(List.of("systemctl", "daemon-reload"), List.of("systemctl", "enable", name)));
     }
 
-    /** @param user the account it runs under, which owns the data directory */
+    /**
+     * Generates an OpenRC script.
+     *
+     * @param user the user that runs the node and owns the data directory
+     */
     public static ServiceFile openRc(DataFolder folder, ServiceProgram program, String user) {
         String name = name(folder);
         Path root = folder.root();
@@ -167,22 +179,28 @@ public record ServiceFile(Path path, String name, String content, boolean execut
                 Path.of("/etc/init.d", name), name, text, true, List.of(List.of("rc-update", "add", name, "default")));
     }
 
-    /** What {@code ProtectHome} hides; some distributions have {@code /home} elsewhere, and a link. */
+    /**
+     * Returns whether {@code ProtectHome} would hide the path. On some distributions {@code /home} is a symlink to
+     * {@code /var/home}.
+     */
     private static boolean isInHome(Path path) {
         return Stream.of("/home", "/root", "/run/user", "/var/home").anyMatch(path::startsWith);
     }
 
-    /** What {@code PrivateTmp} hides. */
+    /** Returns whether {@code PrivateTmp} would hide the path. */
     private static boolean isTemporary(Path path) {
         return path.startsWith("/tmp") || path.startsWith("/var/tmp");
     }
 
-    /** One of those that begin so has to be met. */
+    /** Returns a triggering condition: systemd starts the unit if at least one such path exists. */
     private static String condition(Path path) {
         return "ConditionPathExists=|" + path.toString().replace("%", "%%") + "\n";
     }
 
-    /** The archive of classes, which has its rehearsal in the temporary directory. */
+    /**
+     * Returns the unit lines that build the CDS archive or AOT cache in the background after a start. The training run
+     * uses the temporary directory.
+     */
     private static String preparation(DataFolder folder, String launcher) {
         return "# the account's home is out of reach, see ProtectHome; the first start makes the archive for those to come\n"
                 + environment("NODE_AGENT_CACHE", folder.cache())
@@ -200,7 +218,10 @@ public record ServiceFile(Path path, String name, String content, boolean execut
         return paths.map(ServiceFile::unitWord).collect(Collectors.joining(" "));
     }
 
-    /** As systemd reads words, to which a percent sign is special also within quotes. */
+    /**
+     * Quotes a path as one word of a systemd unit. Percent signs are escaped because they are special even inside
+     * quotes.
+     */
     static String unitWord(Path path) {
         String text = path.toString().replace("%", "%%");
         return PLAIN.matcher(text).matches()
@@ -213,7 +234,7 @@ public record ServiceFile(Path path, String name, String content, boolean execut
         return PLAIN.matcher(text).matches() ? text : "'" + text.replace("'", "'\\''") + "'";
     }
 
-    /** What a shell assigns as it stands. */
+    /** Quotes a value for the right-hand side of a shell assignment, so that it is not expanded. */
     static String assigned(String value) {
         return "\"" + value.replaceAll("([\\\\\"$`])", "\\\\$1") + "\"";
     }

@@ -11,20 +11,20 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a service starts.
+ * The installation of {@code node-agent} that a service starts.
  *
- * @param javaHome the JDK, where the service would find another one by itself, or none
- * @param prepared whether it came with all that makes starts quick, and makes nothing of the kind itself
+ * @param javaHome the JDK to set as {@code JAVA_HOME}; null if the service finds the right one without it
+ * @param prepared whether the installation bundles its own runtime and AOT cache, and so needs no training run
  */
 public record ServiceProgram(Path launcher, @Nullable Path javaHome, boolean prepared) {
-    /** What services have on their path, whoever installs them. */
+    /** The default {@code PATH} of system services, which does not depend on the installing user. */
     private static final List<String> PATH =
             List.of("/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin");
 
-    /** The name that a package gives to its newest version. */
+    /** The symlink through which the OS package exposes its newest version. */
     static final Path PACKAGED = Path.of("/usr/bin/node-agent");
 
-    /** What runs this process. */
+    /** Returns the installation that this process runs from. */
     public static ServiceProgram ofThisProcess() throws IOException {
         Path launcher = Path.of(System.getProperty("node.agent.launcher", PACKAGED.toString()));
         Path home = Path.of(System.getProperty("java.home"));
@@ -36,7 +36,7 @@ public record ServiceProgram(Path launcher, @Nullable Path javaHome, boolean pre
         return new ServiceProgram(packaged ? PACKAGED : launcher, prepared || isOnPath(home) ? null : home, prepared);
     }
 
-    /** The same, started by another name, such as that of a link which leads to the newest version. */
+    /** Returns a copy with another launcher path, such as a symlink to the newest version. */
     public ServiceProgram named(Path launcher) {
         return new ServiceProgram(launcher.toAbsolutePath().normalize(), javaHome, prepared);
     }
@@ -51,14 +51,17 @@ public record ServiceProgram(Path launcher, @Nullable Path javaHome, boolean pre
         return false;
     }
 
-    /** What of it, or of the data, lies where hosts keep nothing beyond a start. */
+    /**
+     * Returns a directory of this installation or the data directory that is under {@code /tmp} or {@code /run}, and so
+     * would not survive a reboot.
+     */
     public Optional<Path> passing(DataFolder folder) {
         return Stream.concat(folders().stream(), Stream.of(folder.root()))
                 .filter(path -> path.startsWith("/tmp") || path.startsWith("/run"))
                 .findFirst();
     }
 
-    /** The directories that it is read from. */
+    /** Returns the directories that the installation reads: its own, and the JDK's if one is set. */
     List<Path> folders() {
         List<Path> folders = new ArrayList<>();
         folder(launcher).ifPresent(folders::add);
@@ -68,7 +71,7 @@ public record ServiceProgram(Path launcher, @Nullable Path javaHome, boolean pre
         return folders;
     }
 
-    /** Above its {@code bin}. */
+    /** Returns the installation directory, which is the parent of the launcher's {@code bin} directory. */
     private static Optional<Path> folder(Path launcher) {
         return Optional.ofNullable(launcher.getParent()).map(Path::getParent);
     }

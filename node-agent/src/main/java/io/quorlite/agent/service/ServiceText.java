@@ -8,14 +8,17 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Changes what a service's definition starts, and keeps what an operator has written there. Pure. */
+/** Edits a service definition to start another version while preserving the operator's customizations. Pure. */
 final class ServiceText {
-    /** As systemd reads them. */
+    /** The regular expression for one word of a systemd command line, including quotes and escapes. */
     private static final String WORD = "(?:\"(?:[^\"\\\\]|\\\\.)*+\"|'(?:[^'\\\\]|\\\\.)*+'|[^\\s\"'\\\\]|\\\\.)++";
 
     private static final Pattern WORDS = Pattern.compile(WORD);
 
-    /** The word before {@code run}, also behind another program or in a shell's line. */
+    /**
+     * Matches the launcher in {@code ExecStart}: the word before {@code run}, even after a wrapper program or inside a
+     * shell command.
+     */
     private static final Pattern PROGRAM = Pattern.compile(
             "^ExecStart=[-@:+!|]*+(?:.*?[\\s\"'])??(\"/(?:[^\"\\\\]|\\\\.)*+\"|[^\\s\"']++)(?=(?:[ \\t]|\\\\\\n)++run\\s)",
             Pattern.MULTILINE);
@@ -29,12 +32,12 @@ final class ServiceText {
     private static final Pattern CONTINUED = Pattern.compile("[ \\t]*+\\\\\\n[ \\t]*+");
     private static final String VARIABLES = "Environment=";
 
-    /** Variables that are for one program. */
+    /** Environment variables that are specific to one installation and so are not carried over. */
     private static final List<String> OF_PROGRAM = List.of("NODE_AGENT_CACHE=", "JAVA_HOME=");
 
     private ServiceText() {}
 
-    /** The same with another program, wherever the one that it names leads. */
+    /** Returns the definition {@code text} with its launcher path replaced by {@code launcher}. */
     static String startingWith(boolean systemd, String text, Path launcher) {
         if (!systemd) {
             String command = "command=" + ServiceFile.assigned(ServiceFile.shellWord(launcher));
@@ -51,10 +54,13 @@ final class ServiceText {
                 .collect(Collectors.joining("\n", "", "\n"));
     }
 
-    /** {@code text} with the variables that {@code former} sets for the node, and with its options. */
+    /**
+     * Returns the definition {@code text} with the environment variables and {@code run} options of the definition
+     * {@code former}.
+     */
     static String withSettingsOf(boolean systemd, String text, String former) {
         if (!systemd) {
-            return withArguments(OPEN_RC_ARGUMENTS, text, former); // variables have a file of their own there
+            return withArguments(OPEN_RC_ARGUMENTS, text, former); // OpenRC keeps variables in a separate file
         }
         String joined = CONTINUED.matcher(former).replaceAll(" ");
         List<String> known = text.lines().toList();

@@ -1,4 +1,4 @@
-/** The node as a service of the host: systemd and OpenRC. */
+/** Runs the node as a system service under systemd or OpenRC. */
 @NullMarked
 package io.quorlite.agent.service;
 

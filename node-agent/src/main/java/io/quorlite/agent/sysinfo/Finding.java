@@ -1,6 +1,6 @@
 package io.quorlite.agent.sysinfo;
 
-/** What a check found. */
+/** The result of one host check. */
 public record Finding(String name, String value, Verdict verdict, String advice) {
     public enum Verdict {
         PASS,

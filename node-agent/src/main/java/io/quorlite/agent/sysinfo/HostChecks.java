@@ -22,8 +22,8 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * Looks at memory, disk, ports, clock and limits. Writes a small file into the data directory's file system and removes
- * it.
+ * Checks the host's memory, disk, ports, clock and resource limits. The fsync check writes and deletes a small file on
+ * the data directory's file system.
  */
 public final class HostChecks {
     private static final int FSYNCS = 200;
@@ -43,17 +43,19 @@ public final class HostChecks {
     private final boolean starting;
 
     /**
-     * @param directory the data directory; where it is missing, its nearest parent is looked at
-     * @param ports what the node will listen on; empty where it runs and has them
-     * @param forced whether file systems that lose or delay data are accepted with a warning
+     * Creates the checks.
+     *
+     * @param directory the data directory; if it does not exist, its nearest existing parent is checked
+     * @param ports the ports that the node will listen on; empty if the node is already running and has bound them
+     * @param forced whether a volatile, networked or slow file system gives a warning instead of a rejection
      */
     public HostChecks(Path directory, List<Port> ports, boolean forced) {
         this(directory, ports, forced, false);
     }
 
     /**
-     * The checks before a start: what was measured once, on a disk that others may have been busy with, is no reason to
-     * refuse; what makes the start impossible is.
+     * Creates the checks that run before a node starts. A slow fsync is only a warning here, because other work may
+     * have kept the disk busy during the one measurement.
      */
     public static HostChecks beforeStart(Path directory, List<Port> ports) {
         return new HostChecks(directory, ports, false, true);
@@ -66,7 +68,7 @@ public final class HostChecks {
         this.forced = forced;
     }
 
-    /** Runs all checks, which takes two seconds at most on a disk that is worth it. */
+    /** Runs all checks. Takes at most about two seconds unless the disk is very slow. */
     public List<Finding> run() {
         List<Finding> findings = new ArrayList<>();
         findings.add(java());
@@ -82,7 +84,7 @@ public final class HostChecks {
         return findings;
     }
 
-    /** {@code 9 passed, 1 warning (…)}. */
+    /** Returns a one-line summary such as {@code 9 passed, 1 warning (…)}. */
     public static String summary(List<Finding> findings) {
         long passed = count(findings, Verdict.PASS);
         long warnings = count(findings, Verdict.WARN);
@@ -131,7 +133,7 @@ public final class HostChecks {
                 instanceof com.sun.management.OperatingSystemMXBean system)) {
             return Finding.warn("memory", "unknown", "this JVM does not tell");
         }
-        long bytes = system.getTotalMemorySize(); // a container's limit where there is one
+        long bytes = system.getTotalMemorySize(); // in a container, the container's memory limit
         String value = Sizes.words(bytes);
         return bytes >= MEMORY_MIN
                 ? Finding.pass("memory", value)
@@ -187,7 +189,7 @@ public final class HostChecks {
         }
     }
 
-    /** What every write waits for: the 99th percentile of small synced writes. */
+    /** Measures the 99th-percentile latency of small synced writes, which every Raft commit waits for. */
     private Finding fsync() {
         Path file =
                 directory.resolve(".node-agent-fsync-" + ProcessHandle.current().pid());
@@ -198,7 +200,7 @@ public final class HostChecks {
         }
     }
 
-    /** What a 99th percentile of so many milliseconds means. */
+    /** Rates a 99th-percentile fsync latency given in milliseconds. */
     Finding fsync(double millis) {
         String value = String.format(Locale.ROOT, "p99 %.1f ms", millis);
         if (millis > FSYNC_REJECT_MILLIS) {
@@ -249,7 +251,7 @@ public final class HostChecks {
         }
     }
 
-    /** Whether a node could listen there now. */
+    /** Checks whether the port can be bound now. */
     public static Finding port(Port port) {
         PeerAddress address = port.address();
         String name = "port " + address.port();

@@ -3,8 +3,8 @@ package io.quorlite.agent.sysinfo;
 import io.quorlite.replication.PeerAddress;
 
 /**
- * What a node is to listen on.
+ * An address that the node will listen on.
  *
- * @param option that says so on the command line
+ * @param option the command-line option that sets the address
  */
 public record Port(String option, PeerAddress address) {}

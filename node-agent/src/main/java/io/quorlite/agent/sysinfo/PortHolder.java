@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** Finds the process that listens on a port, as far as Linux lets this user see it. */
+/** Finds the process that listens on a port, if Linux's {@code /proc} shows it to the current user. */
 final class PortHolder {
     private static final Path PROC = Path.of("/proc");
     private static final Pattern COLUMNS = Pattern.compile("\\s+");
@@ -26,7 +26,10 @@ final class PortHolder {
 
     private PortHolder() {}
 
-    /** Returns the process that keeps {@code wanted} from being bound, as {@code process 4711 (java)}; empty if it is not visible. */
+    /**
+     * Returns the process that prevents binding {@code wanted}, formatted as {@code process 4711 (java)}; empty if it
+     * is not visible.
+     */
     static Optional<String> of(InetSocketAddress wanted) {
         Set<String> sockets = new HashSet<>();
         for (String table : new String[] {"tcp", "tcp6"}) {
@@ -43,12 +46,15 @@ final class PortHolder {
                 }
             }
         } catch (IOException e) {
-            return Optional.empty(); // no Linux, or it ended in this moment
+            return Optional.empty(); // not Linux, or the process has just exited
         }
         return Optional.empty();
     }
 
-    /** Columns: number, local address, remote address, state, …, and as the tenth the socket's inode. */
+    /**
+     * Returns the listening sockets in a {@code /proc/net} table that conflict with {@code wanted}. The table's columns
+     * are number, local address, remote address, state and, in tenth place, the socket's inode.
+     */
     private static Set<String> sockets(Path table, InetSocketAddress wanted) {
         Set<String> sockets = new HashSet<>();
         try {
@@ -62,7 +68,7 @@ final class PortHolder {
                 }
             }
         } catch (IOException e) {
-            return Set.of(); // no Linux, or no IPv6
+            return Set.of(); // not Linux, or no IPv6
         }
         return sockets;
     }
@@ -91,7 +97,7 @@ final class PortHolder {
                 }
             }
         } catch (IOException e) {
-            return false; // another user's, or gone
+            return false; // the process belongs to another user or has exited
         }
         return false;
     }

@@ -1,4 +1,7 @@
-/** Whether this host is fit for a node: one check for each thing that has bitten operators, apart from any start. */
+/**
+ * Preflight checks of whether this host is suitable for a node, one for each common operational problem. They can run
+ * without starting a node.
+ */
 @NullMarked
 package io.quorlite.agent.sysinfo;
 

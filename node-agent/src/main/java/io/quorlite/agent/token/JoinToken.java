@@ -11,17 +11,17 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What {@code add-node} prints and {@code join} takes: where the cluster is, how to know its authority, and the right
- * to join. The text form is {@link TokenCodec}'s; a second one, {@code host:port/id.secret/sha256:…}, can be typed by
- * hand and leaves out cluster, role and time, which the cluster knows anyway.
+ * The token that {@code add-node} prints and {@code join} accepts. It holds the cluster's addresses, its CA pins and
+ * the secret that authorizes a join. {@link TokenCodec} defines the compact text form. A plain form,
+ * {@code host:port/id.secret/sha256:…}, can be typed by hand and omits the cluster ID, role and expiry, which the
+ * cluster already knows.
  *
- * @param clusterId 0 where the token does not say
- * @param pins the keys of which one must have signed the cluster's certificates; two while the authority is being
- * replaced
- * @param role what the newcomer shall be, null for what the cluster needs
- * @param expires when it ends, in whole seconds; the epoch where the token does not say. Only the cluster's record
- * decides
- * @param endpoints admin addresses of members, IP addresses in their usual form
+ * @param clusterId 0 if the token does not include it
+ * @param pins the pins of the CAs, one of which must have signed the cluster's certificates; two during a CA rotation
+ * @param role the role for the joining node; null to let the cluster choose
+ * @param expires the expiry time in whole seconds, or the epoch if the token does not include it. Informational: the
+ *     cluster's record is authoritative
+ * @param endpoints the members' admin addresses, with IP addresses in canonical form
  */
 public record JoinToken(
         long clusterId,
@@ -31,7 +31,7 @@ public record JoinToken(
         @Nullable Role role,
         Instant expires,
         List<PeerAddress> endpoints) {
-    /** For scanners that look for secrets where none should be. */
+    /** A fixed prefix by which secret scanners can recognize leaked tokens. */
     public static final String PREFIX = "nat1_";
 
     public static final int PINS_MAX = 2;
@@ -63,7 +63,7 @@ public record JoinToken(
         return new PeerAddress(host, endpoint.port());
     }
 
-    /** A new one with an id and a secret of its own. */
+    /** Creates a token with a random ID and secret. */
     public static JoinToken draw(
             SecureRandom random,
             long clusterId,
@@ -75,9 +75,9 @@ public record JoinToken(
     }
 
     /**
-     * Reads either form; blanks and line ends that a terminal put in between do not matter.
+     * Parses the compact or the plain form. Ignores whitespace, such as line breaks that a terminal inserted.
      *
-     * @throws MalformedTokenException if it is neither, or not whole
+     * @throws MalformedTokenException if the text is not a token or is truncated
      */
     public static JoinToken parse(String text) {
         String bare = text.replaceAll("\\s+", "");
@@ -99,12 +99,12 @@ public record JoinToken(
                                 + ". Create one on a member: node-agent add-node");
     }
 
-    /** The whole token, secret included: for the person who asked for it, and never for a log. */
+    /** Returns the compact form, including the secret. Never log it. */
     public String text() {
         return PREFIX + TokenCodec.encode(this);
     }
 
-    /** What may be seen by anybody. */
+    /** Returns a description that omits the secret. */
     @Override
     public String toString() {
         return "token " + id + " for " + endpoints;

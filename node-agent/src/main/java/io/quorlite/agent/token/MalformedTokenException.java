@@ -1,6 +1,9 @@
 package io.quorlite.agent.token;
 
-/** A text is no token, or not the whole of one. The message is for the person who pasted it and repeats none of it. */
+/**
+ * Thrown if a string is not a join token or is truncated. The message is user-facing and does not contain the token's
+ * secret.
+ */
 public final class MalformedTokenException extends IllegalArgumentException {
     private static final long serialVersionUID = 1;
 

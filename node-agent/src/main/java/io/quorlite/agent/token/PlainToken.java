@@ -5,7 +5,7 @@ import io.quorlite.replication.PeerAddress;
 import java.time.Instant;
 import java.util.List;
 
-/** The form {@code host:port/id.secret/sha256:<64 hexadecimal digits>}. */
+/** Parses the plain token form, {@code host:port/id.secret/sha256:<64 hexadecimal digits>}. */
 final class PlainToken {
     private static final String EXPECTED = "host:port/id.secret/sha256:<64 hexadecimal digits>";
 

@@ -17,15 +17,15 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A token as bytes, big-endian, which are then base64url without padding:
+ * The compact token format: the following big-endian bytes, encoded as base64url without padding.
  *
  * <pre>
  * version u8 | length u16 | cluster u64 | id u32 | secret 16 | expires u32, seconds | role u8 | pins u8 | pin 32 … |
- * endpoints u8 | endpoint … | CRC-32C u32 of all before it
+ * endpoints u8 | endpoint … | CRC-32C u32 of all preceding bytes
  * endpoint: kind u8 (4, 6, or 1 for a name) | 4 or 16 bytes, or u8 length and the name | port u16
  * </pre>
  *
- * The length, of all bytes, stands near the front so that a token that was cut can be told from one that was mistyped.
+ * The total length comes near the start so that a truncated token can be distinguished from a mistyped one.
  */
 final class TokenCodec {
     private static final int VERSION = 1;
@@ -89,7 +89,7 @@ final class TokenCodec {
         if (!text.matches("[A-Za-z0-9_-]*")) {
             throw new MalformedTokenException("The token has characters in it that no token has. Copy it again.");
         }
-        // A single character left over carries no whole byte; the decoder would not take it.
+        // Drop a single trailing character: it encodes no complete byte, and the decoder would reject it.
         String whole = text.length() % 4 == 1 ? text.substring(0, text.length() - 1) : text;
         return Base64.getUrlDecoder().decode(whole);
     }
@@ -126,7 +126,7 @@ final class TokenCodec {
         for (int left = in.get() & 0xff; left > 0; left--) {
             endpoints.add(endpoint(in));
         }
-        // What follows is a later version's to say.
+        // Any remaining bytes are reserved for later versions.
         return new JoinToken(clusterId, id, secret, pins, role, expires, endpoints);
     }
 

@@ -2,9 +2,10 @@ package io.quorlite.agent.token;
 
 import java.security.SecureRandom;
 
-/** A token's name, which is no secret: 30 bits, shown as six characters such as {@code k3x9q2}. */
+/** A token's public ID: 30 bits, displayed as six characters such as {@code k3x9q2}. */
 public record TokenId(int value) {
-    private static final String ALPHABET = "0123456789abcdefghjkmnpqrstvwxyz"; // no i, l, o, u: they are misread
+    // omits i, l, o and u, which are easily misread
+    private static final String ALPHABET = "0123456789abcdefghjkmnpqrstvwxyz";
     private static final int DIGITS = 6;
     private static final int BITS_A_DIGIT = 5;
 
@@ -19,9 +20,9 @@ public record TokenId(int value) {
     }
 
     /**
-     * Reads what {@link #toString} wrote.
+     * Parses the form that {@link #toString} returns.
      *
-     * @throws IllegalArgumentException if {@code text} is no token's id
+     * @throws IllegalArgumentException if {@code text} is not a token ID
      */
     public static TokenId parse(String text) {
         int value = 0;

@@ -7,7 +7,9 @@ import java.security.SecureRandom;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
-/** The secret of a token: 128 random bits. It is never shown by {@link #toString} and compared in constant time. */
+/**
+ * A join token's secret of 128 random bits. Comparisons take constant time, and {@link #toString} does not reveal it.
+ */
 public final class TokenSecret {
     public static final int LENGTH = 16;
 
@@ -30,16 +32,16 @@ public final class TokenSecret {
         return new TokenSecret(bytes.clone());
     }
 
-    /** Reads what {@link #text} wrote. */
+    /** Parses the Base64url form that {@link #text} returns. */
     public static TokenSecret parse(String text) {
         try {
             return new TokenSecret(Base64.getUrlDecoder().decode(text));
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("not a token's secret", e); // without what it was
+            throw new IllegalArgumentException("not a token's secret", e); // the message must not include the input
         }
     }
 
-    /** Base64url: to be sent where nobody reads along, and nowhere else. */
+    /** Returns the secret in Base64url. Send it only over a verified TLS connection. */
     public String text() {
         return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
     }
@@ -48,7 +50,7 @@ public final class TokenSecret {
         return bytes.clone();
     }
 
-    /** What the cluster keeps of it. 128 random bits need neither salt nor a slow hash. */
+    /** Returns the hash that the cluster stores. A secret of 128 random bits needs neither a salt nor a slow hash. */
     public Bytes sha256() {
         try {
             return Bytes.wrap(MessageDigest.getInstance("SHA-256").digest(bytes));
@@ -57,7 +59,7 @@ public final class TokenSecret {
         }
     }
 
-    /** Whether this is the secret of that hash; takes the same time for every answer. */
+    /** Returns whether this secret has the given hash, comparing in constant time. */
     public boolean matches(Bytes sha256) {
         return MessageDigest.isEqual(sha256().unsafeArray(), sha256.unsafeArray());
     }

@@ -1,6 +1,6 @@
 /**
- * What a newcomer is given to join with: one opaque word that says where the cluster is, how to know it, and that it
- * was let in.
+ * Join tokens. A token is one opaque string that gives a joining node the cluster's addresses, the CA pins to verify it
+ * with, and a secret that authorizes the join.
  */
 @NullMarked
 package io.quorlite.agent.token;

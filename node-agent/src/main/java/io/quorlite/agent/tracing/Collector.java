@@ -19,7 +19,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Where spans go: OTLP over HTTP. Blocks. */
+/** A blocking client that sends spans to a collector with OTLP over HTTP. */
 final class Collector {
     static final Duration ANSWER = Duration.ofSeconds(10);
     private static final int ANSWER_BYTES_MAX = 1 << 16;
@@ -31,8 +31,10 @@ final class Collector {
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
     /**
-     * @param origin what is said of the node, by OpenTelemetry's names
-     * @param patience from the connection to the end of an answer
+     * Creates a client.
+     *
+     * @param origin the OpenTelemetry resource attributes of the node
+     * @param patience the timeout for a whole request, from connecting to the end of the response
      */
     Collector(URI endpoint, Map<String, String> origin, Duration patience) {
         this.patience = patience;
@@ -43,9 +45,9 @@ final class Collector {
     }
 
     /**
-     * Sends them once: what is traced is not worth a second try.
+     * Sends the spans once, without retries.
      *
-     * @return how many of them it did not want
+     * @return the number of spans that the collector rejected
      */
     int send(List<Span> spans) throws IOException, InterruptedException {
         HttpRequest request = HttpRequest.newBuilder(address)
@@ -53,7 +55,7 @@ final class Collector {
                 .POST(HttpRequest.BodyPublishers.ofString(json(spans)))
                 .build();
         ByteArrayOutputStream text = new ByteArrayOutputStream();
-        // Not the client's own timeout, which is over with the head of an answer.
+        // The HTTP client's own timeout is not used because it ends when the response headers arrive.
         CompletableFuture<HttpResponse<Void>> answer = client.sendAsync(
                 request,
                 HttpResponse.BodyHandlers.ofByteArrayConsumer(part -> part.ifPresent(
@@ -103,7 +105,7 @@ final class Collector {
                     .get("rejectedSpans")
                     .getAsInt();
         } catch (JsonParseException | IllegalStateException | NullPointerException | NumberFormatException e) {
-            return 0; // most say nothing
+            return 0; // most responses have no partialSuccess field
         }
     }
 }

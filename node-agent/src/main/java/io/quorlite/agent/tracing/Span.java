@@ -5,18 +5,21 @@ import com.google.gson.JsonObject;
 import java.util.Set;
 
 /**
- * A call of a client.
+ * The trace span of one client call.
  *
- * @param parentId empty where the trace begins here
- * @param code gRPC's number for how it ended
+ * @param parentId empty for a root span
+ * @param code the call's gRPC status code
  */
 record Span(String traceId, String spanId, String parentId, String method, long startNanos, long endNanos, int code) {
     private static final int SERVER = 2;
     private static final int ERROR = 2;
-    /** Those that are the server's fault, by the conventions for gRPC: UNKNOWN, DEADLINE_EXCEEDED, and so on. */
+    /**
+     * The status codes that count as server errors in OpenTelemetry's gRPC conventions: UNKNOWN, DEADLINE_EXCEEDED and
+     * so on.
+     */
     private static final Set<Integer> ERRORS = Set.of(2, 4, 12, 13, 14, 15);
 
-    /** In OTLP's form for JSON, which has 64-bit numbers as text. */
+    /** Returns the span in OTLP/JSON, which encodes 64-bit numbers as strings. */
     JsonObject json() {
         JsonObject span = new JsonObject();
         span.addProperty("traceId", traceId);

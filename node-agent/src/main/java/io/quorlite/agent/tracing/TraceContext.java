@@ -3,8 +3,8 @@ package io.quorlite.agent.tracing;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whose part a call is, as W3C's {@code traceparent} says it: {@code VERSION-TRACE-PARENT-FLAGS}, in hexadecimal digits. Read by hand, as each
- * call has one where clients trace.
+ * A parsed W3C {@code traceparent} header: {@code VERSION-TRACE-PARENT-FLAGS} in hexadecimal. The parser is
+ * hand-written because it runs for every call of a client that traces.
  *
  * @param sampled whether the caller records this trace
  */
@@ -14,11 +14,11 @@ record TraceContext(String traceId, String parentId, boolean sampled) {
     private static final int FLAGS = 53;
     private static final int LENGTH = 55;
 
-    /** Null for none, and for what has another form. */
+    /** Parses a header. Returns null if {@code text} is null or malformed. */
     static @Nullable TraceContext parse(@Nullable String text) {
         if (text == null
                 || text.length() < LENGTH
-                || text.length() > LENGTH && text.charAt(LENGTH) != '-' // later versions may say more
+                || text.length() > LENGTH && text.charAt(LENGTH) != '-' // later versions may append fields
                 || text.startsWith("ff")
                 || !isNumber(text, 0, TRACE - 1)
                 || !isNumber(text, TRACE, PARENT - 1)
@@ -32,7 +32,10 @@ record TraceContext(String traceId, String parentId, boolean sampled) {
         return isZero(trace) || isZero(parent) ? null : new TraceContext(trace, parent, sampled);
     }
 
-    /** Whether there are digits from {@code from} on, and a hyphen at {@code end} where the text goes on. */
+    /**
+     * Returns whether the range from {@code from} to {@code end} is lower-case hexadecimal and is followed by a hyphen
+     * or the end of the text.
+     */
     private static boolean isNumber(String text, int from, int end) {
         for (int i = from; i < end; i++) {
             char digit = text.charAt(i);

@@ -6,14 +6,18 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Optional;
 
-/** @param samplesPerMillion see {@link Traces#start} */
+/**
+ * The tracing settings of a node.
+ *
+ * @param samplesPerMillion the sampling rate for calls without a trace context; see {@link Traces#start}
+ */
 public record TraceSettings(URI endpoint, int samplesPerMillion) {
     private static final int MILLION = 1_000_000;
 
     /**
-     * Empty where nothing is to be traced.
+     * Reads the settings. Returns empty if no tracing endpoint is configured.
      *
-     * @throws io.quorlite.agent.refusal.Refusal where they cannot be used
+     * @throws io.quorlite.agent.refusal.Refusal if a setting is invalid
      */
     public static Optional<TraceSettings> of(Configuration configuration) {
         long samples = configuration.number(Key.TRACING_SAMPLES, 0);
@@ -38,7 +42,7 @@ public record TraceSettings(URI endpoint, int samplesPerMillion) {
                 return uri;
             }
         } catch (URISyntaxException e) {
-            // is said below
+            // reported below
         }
         throw configuration.wrong(
                 Key.TRACING_ENDPOINT, "an address such as http://127.0.0.1:4318, without a name or password in it");

@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Records calls and sends them to a collector from a thread of its own. No call ever waits for that: what does not fit into the queue is
- * dropped and counted. Thread-safe.
+ * Records client calls as spans and sends them to a collector on a background thread. Never delays a call: if the queue
+ * is full, the span is dropped and counted. Thread-safe.
  */
 public final class Traces implements CallListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Traces.class);
@@ -36,7 +36,7 @@ public final class Traces implements CallListener, AutoCloseable {
     private final LongAdder dropped = new LongAdder();
     private final Thread sender = new Thread(this::sendAll, "traces");
     private volatile boolean closing;
-    private boolean failing; // of the sender alone
+    private boolean failing; // confined to the sender thread
 
     private Traces(Collector collector, int samplesPerMillion) {
         this.collector = collector;
@@ -44,11 +44,12 @@ public final class Traces implements CallListener, AutoCloseable {
     }
 
     /**
-     * Begins.
+     * Starts the sender thread.
      *
-     * @param endpoint the collector's address without OTLP's path
-     * @param samplesPerMillion how many of a million calls are recorded whose clients trace nothing; what a client traces always is
-     * @param origin what is said of the node, by OpenTelemetry's names
+     * @param endpoint the collector's base URL, without the OTLP path
+     * @param samplesPerMillion the sampling rate for calls without a trace context; calls with one follow its sampled
+     *     flag
+     * @param origin the OpenTelemetry resource attributes of the node
      */
     public static Traces start(URI endpoint, int samplesPerMillion, Map<String, String> origin) {
         Traces traces = new Traces(new Collector(endpoint, origin, Collector.ANSWER), samplesPerMillion);
@@ -57,12 +58,12 @@ public final class Traces implements CallListener, AutoCloseable {
         return traces;
     }
 
-    /** Spans that the collector has taken. */
+    /** Returns the number of spans that the collector has accepted. */
     public long sent() {
         return sent.sum();
     }
 
-    /** Spans that nobody will see: there were too many, or the collector did not take them. */
+    /** Returns the number of spans lost because the queue was full or the collector did not accept them. */
     public long dropped() {
         return dropped.sum();
     }
@@ -89,7 +90,7 @@ public final class Traces implements CallListener, AutoCloseable {
         }
     }
 
-    /** Never nothing but zeros, which means none. */
+    /** Returns a random 64-bit ID in hexadecimal. It is never zero, which would mean "no ID". */
     private static String id(ThreadLocalRandom random) {
         return HexFormat.of().toHexDigits(random.nextLong(1, Long.MAX_VALUE));
     }
@@ -103,7 +104,7 @@ public final class Traces implements CallListener, AutoCloseable {
                 }
             }
         } catch (InterruptedException e) {
-            dropped.add(queue.size()); // closed, and the collector takes too long
+            dropped.add(queue.size()); // close() timed out waiting for the collector
         }
     }
 
@@ -142,7 +143,7 @@ public final class Traces implements CallListener, AutoCloseable {
         }
     }
 
-    /** Sends what is there, for two seconds at most. */
+    /** Flushes the queued spans for up to two seconds, then stops the sender thread. */
     @Override
     public void close() {
         closing = true;

@@ -1,6 +1,6 @@
 /**
- * Spans of clients' calls, for a collector of OpenTelemetry. Written with the JDK's own client and as JSON, which all collectors take: the
- * libraries would bring a dozen archives for one kind of span.
+ * Exports spans of client calls to an OpenTelemetry collector. It uses the JDK's HTTP client and OTLP/JSON, which all
+ * collectors accept, because the OpenTelemetry libraries would add a dozen JARs for one kind of span.
  */
 @NullMarked
 package io.quorlite.agent.tracing;

@@ -5,10 +5,10 @@ import io.quorlite.agent.refusal.Refusal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change of a node's program, as it is written down before each step. Immutable.
+ * The persistent state of an upgrade or rollback of one node, written to disk before each step. Immutable.
  *
- * @param goesBack whether an operator wants the program from before again
- * @param failure why it was taken back
+ * @param goesBack whether this is a rollback requested by an operator
+ * @param failure why the change was reverted; null if it has not failed
  */
 public record Change(
         Step step,
@@ -16,19 +16,19 @@ public record Change(
         Program from,
         Program to,
         @Nullable Failure failure) {
-    /** What is under way, or was when the change ended. */
+    /** The step in progress, or the final outcome. */
     public enum Step {
-        /** The old program ends, and the database is copied. */
+        /** The old version is stopped and the database is copied. */
         LEAVING,
-        /** The new one starts. */
+        /** The new version is started. */
         ARRIVING,
         DONE,
-        /** The new one ends, and the old one starts again. */
+        /** After a failure, the new version is stopped and the old version is started again. */
         RETURNING,
         TAKEN_BACK
     }
 
-    /** A refusal, written down. */
+    /** The stored form of the error that caused the change to be reverted. */
     public record Failure(ExitCode exitCode, String code, String message, String hint) {
         static Failure of(Refusal refusal) {
             return new Failure(
@@ -40,12 +40,12 @@ public record Change(
         return new Change(Step.LEAVING, false, from, to, null);
     }
 
-    /** Takes back a change that was made. */
+    /** Returns the rollback of this completed change. */
     Change back() {
         return new Change(Step.LEAVING, true, to, from, null);
     }
 
-    /** The same change to another program: who tries again may have mended it. */
+    /** Returns a copy with another target program, because an operator may retry with a fixed build. */
     Change toward(Program other) {
         return new Change(step, goesBack, from, other, failure);
     }
@@ -54,12 +54,15 @@ public record Change(
         return new Change(next, goesBack, from, to, failure);
     }
 
-    /** What the node is to run at the end of the step that is under way. */
+    /** Returns the program that the node should be running after the current step. */
     Program wanted() {
         return step == Step.RETURNING ? from : to;
     }
 
-    /** The same of a node that has served since this was interrupted: the copy of its database is out of date. */
+    /**
+     * Returns the state to resume from if the node has served since the interruption. The database copy is then stale
+     * and must be taken again.
+     */
     Change anew() {
         return step == Step.ARRIVING ? at(Step.LEAVING) : this;
     }

@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 
-/** Where a node's change of program is written down, in its data directory. */
+/** The file in the data directory that stores the state of the node's upgrade or rollback. */
 public final class ChangeFile {
     private final Path directory;
 
@@ -25,9 +25,9 @@ public final class ChangeFile {
     }
 
     /**
-     * Keeps other commands from changing the program of the same node, until it is closed or this process ends.
+     * Locks out other upgrade commands on this node until the returned channel is closed or this process exits.
      *
-     * @throws Refusal if another one is at it
+     * @throws Refusal if another command holds the lock
      */
     FileChannel lock() throws IOException {
         DurableFile.makePrivateDirectory(directory);
@@ -44,7 +44,10 @@ public final class ChangeFile {
         return channel;
     }
 
-    /** The last change, whatever became of it; empty where there was none since the last upgrade was finalized. */
+    /**
+     * Returns the last change, whatever its outcome, or empty if there has been none since the last upgrade was
+     * finalized.
+     */
     public Optional<Change> read() throws IOException {
         return Files.exists(file()) ? Optional.of(Json.read(Files.readString(file()), Change.class)) : Optional.empty();
     }

@@ -9,18 +9,18 @@ import java.io.IOException;
 import java.util.Objects;
 
 /**
- * Changes the program of this host's node, or leaves it as it was. Each step is written down before it is made, so that after
- * an interruption, wherever, the next call goes on there.
+ * Switches the node on this host to another version, or reverts it on failure. Each step is recorded before it runs, so
+ * the next call resumes after an interruption at any point.
  *
- * <p>Where the new program does not come to serve, the old one does again, with the data as it is: the new one writes
- * nothing that the old one does not understand. Only where that does not start either, the copy of the database from before
- * takes its place, if the log has all that it lacks. Log and vote never go back.
+ * <p>If the new version does not become ready, the old version restarts on the current data, which is safe because the
+ * new version writes nothing that the old one cannot read. Only if that also fails is the earlier database copy
+ * restored, provided that the Raft log still has all later entries. The Raft log and the vote are never rolled back.
  */
 final class Changeover {
-    /** The code of a refusal: the node runs as before. */
+    /** The error code for a failed change after which the node runs its previous version. */
     static final String TAKEN_BACK = "TAKEN_BACK";
 
-    /** The code of another: it does not run. */
+    /** The error code for a failed change after which the node is not running. */
     static final String NODE_DOWN = "NODE_DOWN";
 
     private final NodeHost host;
@@ -34,9 +34,9 @@ final class Changeover {
     }
 
     /**
-     * Makes the change, or what is left of it.
+     * Performs the remaining steps of the change.
      *
-     * @throws Refusal with the reason; its code says whether the node runs as before then
+     * @throws Refusal if the change failed; its code tells whether the node runs its previous version
      */
     void run(Change change) throws IOException, InterruptedException {
         Change now = change;
@@ -90,7 +90,8 @@ final class Changeover {
         } catch (IOException | Refusal e) {
             Refusal refusal = Diagnosis.refusal(e);
             if (refusal.exitCode() == ExitCode.TIMEOUT) {
-                served = "runs again, and does not serve yet"; // for want of a majority, say: no fault of the data
+                // for example because there is no quorum; the data is not at fault
+                served = "runs again, and does not serve yet";
             } else {
                 startOnCopy(change, refusal);
             }

@@ -25,18 +25,21 @@ import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The cluster as the node of this host sees it, and what a node has to do with the others before it goes: all by calls that
- * version 0.1 answers. Blocks.
+ * Coordinates this node's upgrade with the rest of the cluster, through the local node. Uses only calls that version
+ * 0.1 supports. Methods block.
  */
 final class Cluster {
     private static final Duration CALL = Duration.ofSeconds(15);
     private static final int KNOCK_MILLIS = 1_500;
     private static final long LOOK_MILLIS = 1_000;
 
-    /** A leader lets others go first; where none does for so long, nobody else is about to. */
+    /**
+     * How long the leader waits for another node to start its upgrade before the leader stops deferring to the
+     * followers.
+     */
     private static final long GIVE_WAY_NANOS = TimeUnit.SECONDS.toNanos(6);
 
-    /** So long the others have to come to terms with a node that is back. */
+    /** How long to wait for all members to be healthy again after this node has restarted. */
     private static final long SETTLE_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     private static final String ANOTHER = "another node";
@@ -53,7 +56,7 @@ final class Cluster {
         this.progress = progress;
     }
 
-    /** The name of this host's node. */
+    /** Returns the name of the node on this host. */
     String self() {
         return node.get("/v1/node", NodeStatus.class, CALL).name();
     }
@@ -63,11 +66,12 @@ final class Cluster {
     }
 
     /**
-     * Waits until all members are well and this node may be changed, the one that leads last; then has another one lead.
+     * Waits until all members are healthy and this node holds the cluster-wide upgrade lock, then transfers leadership
+     * if this node has it. The leader lets followers upgrade first.
      *
-     * @param version that the node is to have
-     * @param longest for waiting
-     * @param change how long it may take at most
+     * @param version the node's target version
+     * @param longest the maximum time to wait
+     * @param change the maximum duration of the upgrade, after which the lock expires
      */
     void awaitTurn(String self, String version, Duration longest, Duration change) throws InterruptedException {
         if (status().members().size() == 1) {
@@ -89,7 +93,10 @@ final class Cluster {
         handLeadershipOver(self);
     }
 
-    /** Why not yet; empty if this node has the turn now. A call that is not answered in time is made again later. */
+    /**
+     * Tries to acquire the upgrade lock. Returns empty on success, otherwise the reason to keep waiting, which may be a
+     * timed-out call.
+     */
     private Optional<String> tryToTake(String self, String version, Duration change) {
         try {
             ClusterStatus status = status();
@@ -102,7 +109,7 @@ final class Cluster {
                     return Optional.of(ANOTHER + CHANGED);
                 }
                 Optional<String> obstacle =
-                        Readiness.obstacle(status(), Cluster::answers); // again, now that no other goes
+                        Readiness.obstacle(status(), Cluster::answers); // check again while holding the lock
                 if (obstacle.isPresent()) {
                     turn.end();
                 }
@@ -113,7 +120,7 @@ final class Cluster {
         }
     }
 
-    /** What is said of a refusal that need not last; others are thrown again. */
+    /** Returns a wait reason for a transient error (timeout or no leader), and rethrows any other error. */
     private static String passing(Refusal refusal) {
         if (refusal.exitCode() != ExitCode.TIMEOUT && refusal.exitCode() != ExitCode.NO_LEADER) {
             throw refusal;
@@ -136,7 +143,7 @@ final class Cluster {
 
     private void pause(String self, String reason, Duration longest, long deadlineNanos) throws InterruptedException {
         if (System.nanoTime() - deadlineNanos >= 0) {
-            var unused = tryToEnd(self, true); // it may have been taken a moment ago
+            var unused = tryToEnd(self, true); // this node may have just acquired the lock
             throw new Refusal(
                     ExitCode.DEGRADED,
                     "NOT_ITS_TURN",
@@ -147,7 +154,10 @@ final class Cluster {
         TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
     }
 
-    /** Lets the next one go, once all are well again. It may also go when this one's time is over. */
+    /**
+     * Releases the upgrade lock once all members are healthy again, or after 60 seconds. If the release fails, the
+     * lock's lease still expires.
+     */
     void endTurn(String self) throws InterruptedException {
         long deadlineNanos = System.nanoTime() + SETTLE_NANOS;
         while (true) {
@@ -161,7 +171,11 @@ final class Cluster {
         }
     }
 
-    /** @param anyway also where somebody is not well, which need not have to do with this node */
+    /**
+     * Tries to release the upgrade lock. Returns empty on success, otherwise the reason to keep waiting.
+     *
+     * @param anyway whether to release it even if a member is unhealthy, which may be unrelated to this node
+     */
     private Optional<String> tryToEnd(String self, boolean anyway) {
         try {
             ClusterStatus status = status();
@@ -190,7 +204,7 @@ final class Cluster {
         return new Turn(EtcdConnection.open(address, new ClientFiles("--", null, null, null)), place);
     }
 
-    /** In one that is the same on all hosts, whoever leads. */
+    /** Returns the member names sorted by member ID, an order that is the same on all hosts. */
     private static List<String> inOrder(ClusterStatus status) {
         return status.members().stream()
                 .sorted(Comparator.comparing(MemberStatus::id))
@@ -199,8 +213,8 @@ final class Cluster {
     }
 
     /**
-     * To one that is upgraded already, if there is one: it need not lead over again. Where that fails the node does it itself
-     * when it stops.
+     * Transfers leadership away from this node, preferring an upgraded member so that no second transfer is needed. If
+     * this fails, the node transfers leadership itself when it stops.
      */
     private void handLeadershipOver(String self) {
         try {

@@ -22,12 +22,14 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The node of this host: the host's service where there is one for it, else a process in the background. */
+/**
+ * Controls the node on this host: through its system service if one is installed, otherwise as a background process.
+ */
 final class LocalHost implements NodeHost {
     private static final Duration STOP_MAX = Duration.ofSeconds(60);
     private static final Duration CALL = Duration.ofSeconds(10);
 
-    /** So long a node that has just started, or lost its leader, has to find one. */
+    /** How long a node that has just started or lost its leader gets to find a leader. */
     private static final Duration LEADERLESS_MAX = Duration.ofSeconds(10);
 
     private final DataFolder folder;
@@ -36,7 +38,11 @@ final class LocalHost implements NodeHost {
     private final Background background;
     private final Path kept;
 
-    /** @param startMax how long a program may take until it serves */
+    /**
+     * Creates the controller.
+     *
+     * @param startMax the maximum time for a started node to become ready
+     */
     LocalHost(DataFolder folder, Duration startMax, Progress progress) {
         this.folder = folder;
         this.startMax = startMax;
@@ -46,9 +52,9 @@ final class LocalHost implements NodeHost {
     }
 
     /**
-     * Makes sure that the node, once stopped, can be started again from here.
+     * Checks that this process could start the node again after stopping it.
      *
-     * @throws Refusal if that takes another account, or is another service's to do
+     * @throws Refusal if that requires another user, or an unmanaged service supervises the node
      */
     void requireOwn() throws IOException {
         Optional<InstalledService> service = InstalledService.of(folder);
@@ -96,7 +102,7 @@ final class LocalHost implements NodeHost {
                 service.isEmpty() ? program : program.startedBy(service.get().definition(program.command())));
     }
 
-    /** What serves here; empty also where a node runs and does not serve. */
+    /** Returns the program that the node runs, or empty if the node is not running or not ready. */
     Optional<Program> serving() throws IOException, InterruptedException {
         if (background.process().isEmpty()) {
             return Optional.empty();
@@ -109,7 +115,9 @@ final class LocalHost implements NodeHost {
         return running();
     }
 
-    /** What is to run in the place of {@code before}: the program of this process. */
+    /**
+     * Returns this process's own version as the upgrade target, with the arguments and environment of {@code before}.
+     */
     Program thisProgram(Program before) throws IOException {
         Program own = before.replacedBy(Background.launcher(), Version.current(), System.getenv());
         Optional<InstalledService> service = InstalledService.of(folder);
@@ -120,11 +128,11 @@ final class LocalHost implements NodeHost {
     public void stop() throws IOException, InterruptedException {
         Optional<InstalledService> service = InstalledService.of(folder);
         if (service.isPresent()) {
-            service.get().stop(); // also one that is about to be started again
+            service.get().stop(); // also cancels a pending automatic restart
         }
         for (Optional<ProcessHandle> process : List.of(background.process(), StartedProcess.read(startedFile()))) {
             if (process.isPresent() && !endOf(process.get())) {
-                process.get().destroyForcibly(); // as a loss of power: nothing that was acknowledged is lost
+                process.get().destroyForcibly(); // as safe as a power loss: no acknowledged write is lost
                 process.get().onExit().join();
                 progress.done(
                         "killed",
@@ -203,7 +211,7 @@ final class LocalHost implements NodeHost {
         try {
             return running().filter(program::isSameAs).isPresent();
         } catch (Refusal e) {
-            return false; // something that does not answer
+            return false; // a process is running but does not respond
         }
     }
 

@@ -3,26 +3,32 @@ package io.quorlite.agent.upgrade;
 import java.io.IOException;
 import java.util.Optional;
 
-/** What a change of program does to the node of this host. Each may be done again after an interruption. Blocks. */
+/**
+ * The operations that an upgrade performs on the node on this host. Each may be repeated after an interruption. Methods
+ * block.
+ */
 interface NodeHost {
-    /** What the node runs with; empty where it does not run. */
+    /** Returns the program that the node runs, or empty if the node is not running. */
     Optional<Program> running() throws IOException;
 
-    /** Ends whatever runs, in order; nothing where nothing does. */
+    /** Stops the node gracefully. Does nothing if it is not running. */
     void stop() throws IOException, InterruptedException;
 
-    /** Keeps a copy of the database of the stopped node, in the place of an earlier one. */
+    /** Saves a copy of the stopped node's database, replacing any earlier copy. */
     void keepDatabase() throws IOException;
 
-    /** Puts that copy back; false, and nothing has changed, where the log does not reach back so far. */
+    /**
+     * Restores the saved database copy. Returns false and changes nothing if the Raft log no longer reaches back to the
+     * copy.
+     */
     boolean putBackDatabase() throws IOException;
 
     void forgetDatabase() throws IOException;
 
     /**
-     * Starts the stopped node and returns when it serves, with all that was written meanwhile.
+     * Starts the node with {@code program} and waits until it has caught up and is ready.
      *
-     * @throws io.quorlite.agent.refusal.Refusal if it ends instead, or takes too long
+     * @throws io.quorlite.agent.refusal.Refusal if the node exits or the wait times out
      */
     void start(Program program) throws IOException, InterruptedException;
 }

@@ -11,11 +11,11 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Gives the node of this host this program, or the one before again, when its turn has come. Typed again after an interruption,
- * it goes on there. Blocks. For one thread.
+ * Upgrades the node on this host to this process's version, or rolls it back, while holding the cluster-wide upgrade
+ * lock. Running the command again resumes an interrupted change. Methods block. Not thread-safe.
  */
 public final class NodeUpgrade {
-    /** So slowly a database is copied at worst. */
+    /** The assumed worst-case speed of copying the database. */
     private static final long BYTES_A_SECOND = 10 << 20;
 
     private final DataFolder folder;
@@ -28,8 +28,10 @@ public final class NodeUpgrade {
     private final Duration startMax;
 
     /**
-     * @param turnMax how long to wait for the other nodes
-     * @param startMax how long a program may take until it serves
+     * Creates an upgrade.
+     *
+     * @param turnMax the maximum time to wait for other nodes' upgrades
+     * @param startMax the maximum time for a started node to become ready
      */
     public NodeUpgrade(DataFolder folder, Progress progress, Duration turnMax, Duration startMax) {
         this.folder = folder;
@@ -43,9 +45,9 @@ public final class NodeUpgrade {
     }
 
     /**
-     * What was done.
+     * The result of an upgrade or rollback.
      *
-     * @param from the version before; the same where nothing was to be done
+     * @param from the previous version; equal to {@code to} if there was nothing to do
      */
     public record Done(String node, String from, String to) {
         public boolean changed() {
@@ -53,7 +55,7 @@ public final class NodeUpgrade {
         }
     }
 
-    /** Has the node run this program. */
+    /** Upgrades the node to this process's version. */
     public Done upgrade() throws IOException, InterruptedException {
         host.requireOwn();
         try (FileChannel lock = file.lock()) {
@@ -73,7 +75,7 @@ public final class NodeUpgrade {
         if (!running.isSameAs(target)) {
             Requirements.goTogether(Readiness.version(cluster.status()), running, target);
             Requirements.beside(running, target);
-            Requirements.usable(running, folder); // the way back
+            Requirements.usable(running, folder); // needed for a rollback
             change(self, Change.to(running, target));
         }
         cluster.endTurn(self);
@@ -81,7 +83,7 @@ public final class NodeUpgrade {
         return new Done(self, before, target.version());
     }
 
-    /** Has the node run the program from before the last upgrade again, with the data as it is now. */
+    /** Rolls the node back to the version that it ran before the last upgrade, keeping the current data. */
     public Done goBack() throws IOException, InterruptedException {
         host.requireOwn();
         try (FileChannel lock = file.lock()) {
@@ -125,7 +127,7 @@ public final class NodeUpgrade {
                         "Start it as it was, then type this again. Without a way back: node-agent start"));
     }
 
-    /** A change that is half made; not one that had not begun when its command ended. */
+    /** Returns the interrupted change, if any. A recorded change that never stopped the node does not count. */
     private Optional<Change> interrupted() throws IOException {
         Optional<Change> last = file.read().filter(Change::isUnderWay);
         boolean begun = last.isPresent()
@@ -138,7 +140,10 @@ public final class NodeUpgrade {
         resume(change);
     }
 
-    /** The turn may have gone to another node since. One that serves waits for a new one; any other is missed already. */
+    /**
+     * Resumes an interrupted change. Another node may hold the upgrade lock by now, so a node that is serving and needs
+     * a restart acquires it again. A node that is already down continues without it.
+     */
     private void resume(Change change) throws IOException, InterruptedException {
         Optional<Program> serving = host.serving();
         if (serving.isEmpty() || serving.get().isSameAs(change.wanted())) {
@@ -148,7 +153,7 @@ public final class NodeUpgrade {
         }
     }
 
-    /** Whoever interrupted an upgrade wants none. */
+    /** Reverts an interrupted upgrade, because the operator has requested a rollback. */
     private void comeBack(Change change) throws IOException, InterruptedException {
         try {
             resume(change.failed(new Refusal(ExitCode.INTERRUPTED, "It was interrupted.")));
@@ -160,7 +165,7 @@ public final class NodeUpgrade {
     }
 
     private void change(String self, Change change) throws IOException, InterruptedException {
-        // It stops, is copied, starts; and that again where it is taken back.
+        // The lock must last for the stop, the database copy and the start, and for a possible revert.
         long bytes = Files.size(folder.root().resolve("db").resolve("quorlite.db"));
         Duration longest = startMax.multipliedBy(3).plusSeconds(bytes / BYTES_A_SECOND);
         cluster.awaitTurn(self, change.wanted().version(), turnMax, longest);

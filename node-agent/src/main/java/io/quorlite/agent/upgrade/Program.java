@@ -13,13 +13,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node runs with, so that it can be started in the same way again.
+ * A version of {@code node-agent} together with how it was started, so that it can be started in the same way again.
  *
- * @param command the launcher; without one the JVM with its options
- * @param arguments behind it, from {@code run} on
- * @param environment variables that the node goes by, as they were set for it
- * @param directory that it was started in
- * @param service the definition of the host's service that starts it, empty for its package's; null where none does
+ * @param command the launcher, or the JVM with its options if there is no launcher
+ * @param arguments the arguments after the command, starting with {@code run}
+ * @param environment the environment variables that affect the node
+ * @param directory the working directory
+ * @param service the definition of the system service that starts the node; empty for the package's own unit; null if
+ *     there is no service
  */
 public record Program(
         String version,
@@ -32,7 +33,7 @@ public record Program(
     private static final String LAUNCHER = "-Dnode.agent.launcher=";
     private static final String JAVA_HOME = "JAVA_HOME";
 
-    /** Of a process, as the system knows it. */
+    /** Reads a running node's command line, environment and working directory from {@code /proc}. */
     static Program of(long pid, String version) throws IOException {
         Path process = Path.of("/proc", String.valueOf(pid));
         if (!Files.isReadable(process.resolve("environ"))) {
@@ -51,9 +52,9 @@ public record Program(
     }
 
     /**
-     * Adds where the JVM is, unless that is said: whoever starts the program again may find another one, or none.
+     * Adds {@code JAVA_HOME} unless it is set, because a later start might otherwise find another JVM or none.
      *
-     * @param java that runs
+     * @param java the executable of the running JVM
      */
     static List<String> withJavaHome(List<String> variables, Path java) {
         boolean said = variables.stream()
@@ -71,9 +72,11 @@ public record Program(
     }
 
     /**
-     * @param line of its command
-     * @param variables of its environment, {@code NAME=VALUE}
-     * @throws Refusal if the process is no node
+     * Parses a node's command line and environment.
+     *
+     * @param line the process's command line
+     * @param variables the process's environment, as {@code NAME=VALUE}
+     * @throws Refusal if the process is not a node
      */
     static Program of(List<String> line, List<String> variables, String directory, String version) {
         int main = line.indexOf(MAIN);
@@ -99,19 +102,20 @@ public record Program(
         return new Program(version, command, line.subList(main + 1, line.size()), environment, directory, null);
     }
 
-    /** The same, started by the host's service with this definition. */
+    /** Returns a copy that is started by a system service with the given definition. */
     Program startedBy(String definition) {
         return new Program(version, command, arguments, environment, directory, definition);
     }
 
     /**
-     * Another program in the place of this one, with all that was said to it.
+     * Returns a program with another command and version, but with this program's arguments, environment and working
+     * directory.
      *
-     * @param said the environment of whoever asks for it, which goes first
+     * @param said the calling process's environment, whose node variables take precedence
      */
     Program replacedBy(List<String> newCommand, String newVersion, Map<String, String> said) {
         Map<String, String> variables = new TreeMap<>(environment);
-        variables.remove(JAVA_HOME); // that was for the other one
+        variables.remove(JAVA_HOME); // it was specific to the old version
         said.forEach((name, value) -> {
             if (isForNode(name)) {
                 variables.put(name, value);
@@ -124,18 +128,18 @@ public record Program(
         return variable.startsWith("NODE_AGENT_") || variable.equals(JAVA_HOME);
     }
 
-    /** Makes this the environment of its process, which was that of another one. */
+    /** Replaces the node-related variables in a child process's inherited environment with this program's. */
     void setEnvironment(Map<String, String> variables) {
         variables.keySet().removeIf(Program::isForNode);
         variables.putAll(environment);
     }
 
-    /** Whether both are the same files, whatever is said to them. */
+    /** Returns whether both programs have the same command and version, ignoring arguments and environment. */
     boolean isSameAs(Program other) {
         return command.equals(other.command) && version.equals(other.version);
     }
 
-    /** What starts it. */
+    /** Returns the full command line. */
     List<String> line() {
         List<String> line = new ArrayList<>(command);
         line.addAll(arguments);

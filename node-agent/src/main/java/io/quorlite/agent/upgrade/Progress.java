@@ -1,10 +1,10 @@
 package io.quorlite.agent.upgrade;
 
-/** Hears how a change goes, for whoever waits for it. */
+/** A listener for the progress of an upgrade or rollback. */
 public interface Progress {
-    /** A step is done. */
+    /** Reports a completed step. */
     void done(String label, String text);
 
-    /** What is waited for; said again and again. */
+    /** Reports what the upgrade is doing or waiting for. May be called repeatedly with the same text. */
     void underWay(String text);
 }

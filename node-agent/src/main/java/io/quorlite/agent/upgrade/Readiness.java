@@ -7,17 +7,17 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Whether the cluster stands it that one of its nodes is away for a moment. Pure. */
+/** Decides whether the cluster is healthy enough for one node to restart. Pure. */
 final class Readiness {
-    /** So many entries are a moment's work. */
+    /** The maximum replication lag, in log entries, at which a member counts as caught up. */
     private static final long LAG_MAX = 1_000;
 
     private Readiness() {}
 
     /**
-     * What has to be waited for, in a few words; empty for nothing.
+     * Returns a short reason to wait, or empty if the cluster is ready.
      *
-     * @param answers whether somebody listens at the peer address of a member that has no admin API to ask
+     * @param answers tests whether a peer address accepts connections, for members without an admin API
      */
     static Optional<String> obstacle(ClusterStatus status, Predicate<String> answers) {
         if (status.hasNoLeader()) {
@@ -58,7 +58,9 @@ final class Readiness {
                         .anyMatch(release -> release.compareTo(own.get()) < 0);
     }
 
-    /** What all members understand; those of the first version did not say. */
+    /**
+     * Returns the cluster version, which all members support. Defaults to the first release, which did not report one.
+     */
     static Release version(ClusterStatus status) {
         return release(status.clusterVersion()).orElse(Release.FIRST);
     }

@@ -12,16 +12,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** What must hold before a node is stopped for another program. Each throws a refusal where it does not. Stateless. */
+/**
+ * The preconditions for stopping a node to change its version. Each check throws a {@code Refusal} if it fails.
+ * Stateless.
+ */
 final class Requirements {
     private Requirements() {}
 
-    /** No minor version is left out, and none is gone back to by this way. */
+    /** Checks that the upgrade neither skips a minor version nor is a downgrade. */
     static void goTogether(Release cluster, Program running, Program target) {
         Optional<Release> to = Release.of(target.version());
         Optional<Release> from = Release.of(running.version());
         if (to.isEmpty() || from.isEmpty()) {
-            return; // what was not released
+            return; // unreleased builds are not checked
         }
         if (to.get().compareTo(from.get()) < 0) {
             throw skew(
@@ -47,7 +50,10 @@ final class Requirements {
         return new Refusal(ExitCode.VERSION_SKEW, "VERSION_SKEW", message, hint);
     }
 
-    /** What was replaced in its place could not be gone back to. */
+    /**
+     * Checks that the new version is installed beside the old one. A version that was overwritten in place could not be
+     * rolled back to.
+     */
     static void beside(Program running, Program target) {
         if (running.command().equals(target.command())) {
             throw new Refusal(
@@ -59,7 +65,10 @@ final class Requirements {
         }
     }
 
-    /** What only later versions understand may be in the data. */
+    /**
+     * Checks that the cluster version is not newer than {@code former}. After finalization the data may use features
+     * that older versions cannot read.
+     */
     static void notFinal(Release cluster, Program former) {
         if (Release.of(former.version())
                 .filter(release -> release.compareTo(cluster) < 0)
@@ -75,7 +84,7 @@ final class Requirements {
                 "What was there before the upgrade is in its backups: node-agent backup list");
     }
 
-    /** Why a node has no program to go back to. */
+    /** Returns the error that explains why the node has no version to roll back to. */
     static Refusal nothingToTakeBack(Release cluster, Program running) {
         return Release.of(running.version()).filter(cluster::equals).isPresent()
                 ? isFinal(cluster)
@@ -87,7 +96,7 @@ final class Requirements {
                         "");
     }
 
-    /** The former program is still there, and takes the settings as they are now. */
+    /** Checks that the previous version is still installed and accepts the current configuration. */
     static void usable(Program former, DataFolder folder) throws IOException, InterruptedException {
         Path launcher = Path.of(former.command().get(0));
         if (!Files.isExecutable(launcher)) {

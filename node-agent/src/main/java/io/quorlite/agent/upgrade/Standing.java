@@ -9,23 +9,27 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where an upgrade stands, and what comes next. Pure.
+ * The status of a cluster's upgrade and the operator's next step. Pure.
  *
- * @param text for a person; where there is something to be typed, it goes behind this
- * @param next what to type; empty where nothing is to be done
+ * @param text the user-facing message, which is printed before {@code next}
+ * @param next the subcommand to run next; empty if there is nothing to do
  */
 public record Standing(State state, String text, String next) {
-    /** A word for programs. */
+    /** The machine-readable upgrade state. */
     public enum State {
-        /** All nodes run what the cluster uses. */
+        /** All nodes run the cluster version. */
         DONE,
-        /** Some nodes run an older version than this program, or than others. */
+        /** Some nodes run an older version than this binary or than other nodes. */
         UNDER_WAY,
-        /** All nodes are upgraded, and can still go back. */
+        /** All nodes are upgraded, but the upgrade is not finalized and can still be rolled back. */
         TO_FINALIZE
     }
 
-    /** @param program the version that is asked for it */
+    /**
+     * Derives the upgrade status from the cluster's status.
+     *
+     * @param program the version of the binary that runs the command
+     */
     public static Standing of(ClusterStatus status, String program) {
         Release cluster = Readiness.version(status);
         Release newest = status.members().stream()
@@ -60,7 +64,10 @@ public record Standing(State state, String text, String next) {
         return new Standing(State.DONE, "All nodes run version " + goal + ". There is nothing to do.", "");
     }
 
-    /** The first version tells nothing to who cannot ask it; what was not released is nobody's predecessor. */
+    /**
+     * Returns whether {@code version} is older than {@code goal}. Null counts as the first release, which may not
+     * report its version. An unreleased build is never older.
+     */
     private static boolean isBehind(@Nullable String version, Release goal) {
         return version == null
                 ? Release.FIRST.compareTo(goal) < 0

@@ -8,18 +8,18 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * A note of a process that was started and has yet to say who it is: whoever goes on after an interruption must not start
- * another beside it. Stateless.
+ * A file that records a node process from its launch, before it writes its own PID file, so that a resumed upgrade does
+ * not start a second process. Stateless.
  */
 final class StartedProcess {
     private StartedProcess() {}
 
-    /** With the time of its start, as numbers of processes come back. */
+    /** Records the PID together with the start time, because PIDs are reused. */
     static void write(Path file, ProcessHandle process) throws IOException {
         DurableFile.replace(file, process.pid() + " " + startedMillis(process) + "\n");
     }
 
-    /** The process, if it still runs. */
+    /** Returns the recorded process if it is still running. */
     static Optional<ProcessHandle> read(Path file) throws IOException {
         if (!Files.exists(file)) {
             return Optional.empty();

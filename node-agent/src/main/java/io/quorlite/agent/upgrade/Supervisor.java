@@ -6,11 +6,19 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** The service of systemd that a node belongs to, whoever made that. Stateless. */
+/**
+ * Detects the systemd service that supervises a node's process, including services that {@code node-agent} did not
+ * install. Stateless.
+ */
 final class Supervisor {
     private Supervisor() {}
 
-    /** @param log that a node in the background writes to, also one that was started from a service such as cron's */
+    /**
+     * Returns the name of the supervising service, if any.
+     *
+     * @param log the log file of a background node. A process that writes to it counts as unsupervised, even if it was
+     *     started from a service such as cron
+     */
     static Optional<String> of(long pid, Path log) throws IOException {
         Path process = Path.of("/proc", String.valueOf(pid));
         Path groups = process.resolve("cgroup");
@@ -19,7 +27,11 @@ final class Supervisor {
         return inBackground || !Files.exists(groups) ? Optional.empty() : service(Files.readAllLines(groups));
     }
 
-    /** @param groups such as {@code 0::/system.slice/node.service}; a person's session is none */
+    /**
+     * Returns the service named in a process's cgroups; empty for a login session.
+     *
+     * @param groups lines such as {@code 0::/system.slice/node.service}
+     */
     static Optional<String> service(List<String> groups) {
         return groups.stream()
                 .filter(line -> line.startsWith("0::") || line.contains(":name=systemd:"))

@@ -11,25 +11,30 @@ import java.time.Duration;
 import java.util.OptionalInt;
 
 /**
- * One node after the other: the right to be changed is a lease with an id of its own. A cluster of any version grants it to one
- * at a time, needs no key for it, and ends it by itself if whoever has it dies. For one thread, while the node runs.
+ * The cluster-wide lock that lets only one node upgrade at a time. It is an etcd lease with a fixed ID: every version
+ * supports that, it needs no key, and it expires if its holder dies. Usable only while the local node runs. Not
+ * thread-safe.
  */
 final class Turn implements AutoCloseable {
     private static final long LEASE = 0x71756f7275706772L;
 
-    /** The last digits of a lease's time say whose it is. */
+    /** The lease's TTL modulo this number is the index of the node that holds the lock. */
     private static final int NODES_MAX = 100;
 
     private final EtcdConnection node;
     private final int place;
 
-    /** @param place of this node among the members, always the same */
+    /**
+     * Creates the lock.
+     *
+     * @param place this node's stable index in the member list
+     */
     Turn(EtcdConnection node, int place) {
         this.node = node;
         this.place = place % NODES_MAX;
     }
 
-    /** The place of another node whose turn it is; empty if there is none. */
+    /** Returns the index of the node that holds the lock, or empty if the lock is free or held by this node. */
     OptionalInt other() {
         OptionalInt holder = holder();
         return isOwn(holder) ? OptionalInt.empty() : holder;
@@ -41,7 +46,7 @@ final class Turn implements AutoCloseable {
         }
     }
 
-    /** The place of the node whose turn it is; empty for nobody's. */
+    /** Returns the index of the node that holds the lock, or empty if the lock is free. */
     private OptionalInt holder() {
         LeaseTimeToLiveRequest question =
                 LeaseTimeToLiveRequest.newBuilder().setID(LEASE).build();
@@ -50,20 +55,20 @@ final class Turn implements AutoCloseable {
     }
 
     /**
-     * Takes the turn, if nobody has it.
+     * Acquires the lock if it is free, and returns whether this node now holds it.
      *
-     * @param longest after which others need not wait any more
+     * @param longest the minimum time until the lock expires
      */
     boolean take(Duration longest) {
         if (isOwn()) {
-            end(); // of an attempt that was interrupted: its time may be nearly over
+            end(); // left by an interrupted attempt, so it may be about to expire
         }
         LeaseGrantRequest wish = LeaseGrantRequest.newBuilder()
                 .setID(LEASE)
                 .setTTL((longest.toSeconds() / NODES_MAX + 1) * NODES_MAX + place)
                 .build();
         return node.patiently(() -> isDone(() -> node.leases().leaseGrant(wish), Status.Code.FAILED_PRECONDITION))
-                || isOwn(); // where the answer to a first call was lost
+                || isOwn(); // the response to an earlier grant may have been lost
     }
 
     private boolean isOwn() {

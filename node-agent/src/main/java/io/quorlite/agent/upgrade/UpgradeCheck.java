@@ -16,27 +16,26 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** What would happen at an upgrade, and what hinders it. Pure. */
+/** The pre-upgrade checks, which report what an upgrade would do and what would block it. Pure. */
 public final class UpgradeCheck {
-    /** The name of the finding that says whether the versions go together. */
+    /** The name of the finding on version compatibility. */
     public static final String VERSIONS = "versions";
 
     private static final Duration BACKUP_AGE_MAX = Duration.ofHours(26);
 
-    /** For what the node writes meanwhile. */
+    /** The free space needed in addition to the database copy, for the node's writes in the meantime. */
     private static final long SPARE_BYTES = 64L << 20;
 
     private UpgradeCheck() {}
 
     /**
-     * What is known of this host.
+     * The facts about this host that the checks need.
      *
-     * @param databaseBytes of the node
-     * @param program this one's version
-     * @param databaseBytes of the node
-     * @param freeBytes where its data is
-     * @param formerDefaults what the running program takes for settings that nobody made, by key
-     * @param defaults what this one takes
+     * @param program the version of this binary
+     * @param databaseBytes the size of the node's database
+     * @param freeBytes the free space on the data disk
+     * @param formerDefaults the running version's defaults for settings that are not configured, by key
+     * @param defaults this version's defaults, by key
      */
     public record Host(
             String program,
@@ -49,7 +48,11 @@ public final class UpgradeCheck {
         return findings(status, host, Cluster::answers);
     }
 
-    /** @param answers whether somebody listens at the peer address of a member that has no admin API to ask */
+    /**
+     * Runs all checks.
+     *
+     * @param answers tests whether a peer address accepts connections, for members without an admin API
+     */
     static List<Finding> findings(ClusterStatus status, Host host, Predicate<String> answers) {
         return List.of(
                 versions(status, host.program()),
@@ -115,7 +118,7 @@ public final class UpgradeCheck {
                 : pass("room", text);
     }
 
-    /** Defaults that are others in this program, of settings that nobody made. */
+    /** Warns about unconfigured settings whose defaults differ in this version. */
     private static Finding settings(Host host) {
         List<String> changed = new ArrayList<>();
         new TreeMap<>(host.formerDefaults()).forEach((key, value) -> {

@@ -1,6 +1,6 @@
 /**
- * Brings a node of this host from one program to another, and back where that fails: when its turn is among the others,
- * what is kept before, and how an interrupted change ends. A person's words for it are {@code upgrade}'s.
+ * Implements the {@code upgrade} command. Switches the node on this host to another version, one node at a time across
+ * the cluster, with a safety copy of the database, rollback on failure, and resumption after an interruption.
  */
 @NullMarked
 package io.quorlite.agent.upgrade;
