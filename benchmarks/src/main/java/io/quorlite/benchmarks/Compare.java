@@ -20,7 +20,10 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** This store and etcd side by side, on the same disk and in the same minute: a table in the terminal, JSON and a page beside it. */
+/**
+ * The {@code compare} benchmark: measures Quorlite and etcd alternately on the same disk, prints a table, and writes
+ * JSON and HTML reports.
+ */
 @Command(name = "compare", mixinStandardHelpOptions = true, description = "Measures this store and etcd side by side.")
 public final class Compare implements Callable<Integer> {
     @Option(names = "--root", required = true, hidden = true)
@@ -108,7 +111,7 @@ public final class Compare implements Callable<Integer> {
                     })
                     .run();
         } finally {
-            Files.deleteIfExists(data); // each group cleared up after itself
+            Files.deleteIfExists(data); // each group has deleted its own data
             Path folder = out == null ? root.resolve("benchmarks/target/compare") : out;
             Reports.write(folder, circumstances, seen);
             System.err.println("also in " + folder + ": compare.html, compare.json");

@@ -1,4 +1,4 @@
-/** Load programs that drive this store and etcd alike, and say honestly what was seen. */
+/** Benchmarks that run identical workloads against Quorlite and etcd and report the results. */
 @NullMarked
 package io.quorlite.benchmarks;
 

@@ -28,8 +28,8 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
 /**
- * One event of 256 bytes from the hub through the encoder to every watcher's stream; figures are for an event with all
- * its watchers.
+ * Measures delivering one 256-byte event from the watch hub through the encoder to every watcher's stream. Results are
+ * per event, for all watchers together.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
@@ -80,7 +80,7 @@ public class WatchFanOutBenchmark {
         }
     }
 
-    /** Nobody catches up here. */
+    /** An empty history, because no watcher in this benchmark has to catch up. */
     private static final class Nothing implements WatchHistory {
         @Override
         public WatchBatch read(long from, long to, Predicate<Bytes> wanted, int revisionsMax, long bytesMax) {

@@ -1,4 +1,4 @@
-/** Microbenchmarks of what {@code io.quorlite.etcd} keeps to itself. */
+/** Microbenchmarks of package-private classes in {@code io.quorlite.etcd}. */
 @NullMarked
 package io.quorlite.etcd;
 

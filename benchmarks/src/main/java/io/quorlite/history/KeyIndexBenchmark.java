@@ -11,7 +11,7 @@ import org.openjdk.jmh.annotations.OutputTimeUnit;
 import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
 
-/** The index of 10,000 keys. */
+/** Measures operations on an in-memory key index with 10,000 keys. */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -34,7 +34,7 @@ public class KeyIndexBenchmark {
         }
     }
 
-    /** Appends another version, with the cost of making a key of text. */
+    /** Appends a new version of a key. The time includes formatting the key. */
     @Benchmark
     public void update() {
         main++;
@@ -44,7 +44,7 @@ public class KeyIndexBenchmark {
         }
     }
 
-    /** Finds the newest version, with the cost of making a key of text. */
+    /** Finds the newest version of a key. The time includes formatting the key. */
     @Benchmark
     public long floor() {
         return index.floor(Samples.key(number()), Long.MAX_VALUE);

@@ -29,8 +29,8 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
 /**
- * The store with 10,000 keys of 1 KiB: batches of 100 puts and of 100 guarded updates by the evaluator, each one
- * transaction, reads of one key and of 500. With {@code hot} 0 reads come from SQLite, else from memory.
+ * Measures the key-value store with 10,000 keys of 1 KiB: transactions of 100 puts or 100 conditional updates, and
+ * reads of one key or 500 keys. {@code hot} is the row cache's size in bytes; with 0, reads go to SQLite.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)

@@ -1,4 +1,4 @@
-/** Microbenchmarks of what {@code io.quorlite.history} keeps to itself. */
+/** Microbenchmarks of package-private classes in {@code io.quorlite.history}. */
 @NullMarked
 package io.quorlite.history;
 

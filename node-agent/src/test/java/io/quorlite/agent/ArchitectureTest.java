@@ -16,7 +16,7 @@ import com.tngtech.archunit.lang.ArchRule;
 import io.quorlite.testing.SingleJdk;
 import org.jspecify.annotations.NullMarked;
 
-/** Which way imports go inside the agent. */
+/** Enforces the allowed dependencies between the agent's packages. */
 @AnalyzeClasses(packages = "io.quorlite.agent", importOptions = ImportOption.DoNotIncludeTests.class)
 @SingleJdk
 class ArchitectureTest {
@@ -150,7 +150,10 @@ class ArchitectureTest {
     static final ArchRule namesSayWhatAClassIs =
             noClasses().should().haveNameMatching(".*(Impl|Manager|Utils?|Helper)(\\$.*)?");
 
-    /** Classes in {@code from} depend on none of the agent's but their own and those in {@code to}. */
+    /**
+     * Returns the rule that classes in {@code from} depend on no agent packages except their own and those in
+     * {@code to}.
+     */
     private static ArchRule onlyKnows(String from, String... to) {
         DescribedPredicate<JavaClass> others = resideInAPackage("io.quorlite.agent..")
                 .and(resideOutsideOfPackages(to))

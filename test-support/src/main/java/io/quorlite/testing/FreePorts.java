@@ -29,7 +29,11 @@ public final class FreePorts {
 
     private FreePorts() {}
 
-    /** @throws IOException if no free ports are left */
+    /**
+     * Returns {@code count} free ports.
+     *
+     * @throws IOException if no free ports are left
+     */
     public static List<Integer> draw(int count) throws IOException {
         List<Integer> ports = new ArrayList<>();
         while (ports.size() < count) {
@@ -38,7 +42,11 @@ public final class FreePorts {
         return List.copyOf(ports);
     }
 
-    /** @throws IOException if no free port is left */
+    /**
+     * Returns one free port.
+     *
+     * @throws IOException if no free port is left
+     */
     public static int drawOne() throws IOException {
         return drawConsecutive(1);
     }

@@ -3,9 +3,9 @@ package io.quorlite.testing;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The failure of a test that could not read the state that it checks, because a node was unreachable, had no leader or responded too
- * late. The gate may rerun a {@link RealTime} test after this error, even inside a {@link SafetyVerdict}. Never throw it after a read has
- * returned a wrong result.
+ * The failure of a test that could not read the state that it checks, because a node was unreachable, had no leader or
+ * responded too late. The build may rerun a {@link RealTime} test after this error, even inside a
+ * {@link SafetyVerdict}. Never throw it after a read has returned a wrong result.
  */
 public final class InconclusiveError extends AssertionError {
     public InconclusiveError(String message) {

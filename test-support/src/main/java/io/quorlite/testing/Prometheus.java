@@ -5,7 +5,10 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The programs of Prometheus, {@code prometheus} and {@code promtool}: those that CI has unpacked, else the host's. */
+/**
+ * Locates the {@code prometheus} and {@code promtool} binaries: those that CI has unpacked, otherwise those on the
+ * {@code PATH}.
+ */
 public final class Prometheus {
     public static final String MISSING = "no Prometheus: run .ci/install-fault-tools, or install it";
 

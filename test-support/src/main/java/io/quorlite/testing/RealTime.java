@@ -9,8 +9,8 @@ import org.junit.jupiter.api.Tag;
 /**
  * A test whose outcome can depend on thread scheduling or real timers, such as a test of a cluster or of a process.
  *
- * <p>The gate reruns such a test once if the test fails outside a {@link SafetyVerdict}. {@code .ci/hunt} runs these tests in a
- * loop, without reruns.
+ * <p>The regular build reruns such a test once if the test fails outside a {@link SafetyVerdict}. {@code .ci/hunt} runs
+ * these tests in a loop, without reruns.
  */
 @Tag("real-time")
 @net.jqwik.api.Tag("real-time")

@@ -2,7 +2,10 @@ package io.quorlite.testing;
 
 import java.util.stream.LongStream;
 
-/** The seeds of randomized tests. The gate always starts at seed 1; {@code .ci/hunt} sets another one with {@code -Dtest.seed}. */
+/**
+ * The seeds of randomized tests. The regular build always starts at seed 1; {@code .ci/hunt} sets another one with
+ * {@code -Dtest.seed}.
+ */
 public final class Seeds {
     private static final long FIRST = Long.getLong("test.seed", 1);
 
@@ -13,7 +16,9 @@ public final class Seeds {
         return FIRST;
     }
 
-    /** Returns consecutive seeds from {@link #first}: as many as {@link Effort} allows of {@code all}. */
+    /**
+     * Returns {@code all} consecutive seeds starting at {@link #first}, or fewer if {@link Effort} scales the run down.
+     */
     public static long[] take(int all) {
         return LongStream.range(FIRST, FIRST + Effort.of(all)).toArray();
     }

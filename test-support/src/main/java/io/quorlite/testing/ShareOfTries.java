@@ -11,7 +11,10 @@ import net.jqwik.api.lifecycle.TryExecutionResult;
 import net.jqwik.api.lifecycle.TryExecutor;
 import net.jqwik.api.lifecycle.TryLifecycleContext;
 
-/** Ends a property after {@link Effort}'s share of its tries; for those that have thousands. */
+/**
+ * A jqwik hook that stops a property after the fraction of its tries that {@link Effort} sets. For properties with
+ * thousands of tries.
+ */
 public final class ShareOfTries implements AroundTryHook {
     /** Makes a hook that is added to a class apply to the properties of that class. */
     @Override

@@ -8,20 +8,24 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Runs commands of the node agent, and tells what they took. */
+/** Runs {@code node-agent} commands and measures their time and memory. */
 final class Agent {
     private static final long POLL_MILLIS = 20;
 
     private final Path launcher;
     private final Path logs;
 
-    /** @param logs where the JVMs write of their collections */
+    /**
+     * Creates a runner.
+     *
+     * @param logs the directory to which the JVMs write their GC logs
+     */
     Agent(Path launcher, Path logs) {
         this.launcher = launcher;
         this.logs = logs;
     }
 
-    /** What a command took until it ended. */
+    /** The elapsed time, CPU time and peak memory of one command. */
     record Cost(double seconds, double cpuSeconds, Memory memory) {}
 
     Cost run(String... arguments) throws IOException, InterruptedException {
@@ -46,12 +50,12 @@ final class Agent {
         return new Cost(seconds, cpu, new Memory(resident, Memory.heapMegabytes(process.pid(), logs)));
     }
 
-    /** Of the node that runs on a directory. */
+    /** Returns the peak memory of the node that runs in {@code directory}. */
     Memory nodeMemory(Path directory) throws IOException {
         return Memory.of(nodePid(directory), logs);
     }
 
-    /** What the node that runs on a directory has taken since its start. */
+    /** Returns the CPU time that the node in {@code directory} has used since it started. */
     static double nodeCpuSeconds(Path directory) throws IOException {
         return cpuSeconds(ProcessHandle.of(nodePid(directory)).orElseThrow());
     }

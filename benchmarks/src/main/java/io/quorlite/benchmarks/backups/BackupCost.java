@@ -12,7 +12,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Backups of stores of different sizes, and what is made of them again: the time and the memory of command and node. */
+/** Measures the time and memory that the command and the node need to back up and restore stores of different sizes. */
 @Command(
         name = "backup-cost",
         mixinStandardHelpOptions = true,

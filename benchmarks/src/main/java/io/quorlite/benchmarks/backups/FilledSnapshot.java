@@ -15,7 +15,10 @@ import java.security.MessageDigest;
 import java.util.Locale;
 import java.util.Random;
 
-/** A snapshot of an etcd with so many keys, each written once: a store is filled from it sooner than by puts. */
+/**
+ * Generates an etcd snapshot file with a given number of keys, each written once. Restoring it fills a store faster
+ * than puts do.
+ */
 final class FilledSnapshot {
     static final int VALUE_BYTES = 1024;
 
@@ -29,7 +32,7 @@ final class FilledSnapshot {
             byte[] value = new byte[VALUE_BYTES];
             for (int i = 0; i < keys; i++) {
                 random.nextBytes(value);
-                long revision = 2L + i; // etcd's first
+                long revision = 2L + i; // etcd's first write has revision 2
                 byte[] at = ByteBuffer.allocate(2 * Long.BYTES + 1)
                         .putLong(revision)
                         .put((byte) '_')

@@ -8,8 +8,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The most memory that a JVM has had: resident, and of its heap what was still in use after a collection, as it writes of
- * those to {@code gc-PID.log}.
+ * A JVM's peak memory: its resident set, and its largest heap after a garbage collection according to
+ * {@code gc-PID.log}.
  */
 record Memory(long residentMegabytes, long heapMegabytes) {
     private static final Pattern PEAK = Pattern.compile("VmHWM:\\s+(\\d+) kB");
@@ -19,7 +19,7 @@ record Memory(long residentMegabytes, long heapMegabytes) {
         return new Memory(residentMegabytes(pid), heapMegabytes(pid, logs));
     }
 
-    /** 0 for a process that is gone. */
+    /** Returns the process's peak resident memory, or 0 if it has exited. */
     static long residentMegabytes(long pid) {
         try {
             Matcher peak = PEAK.matcher(Files.readString(Path.of("/proc/" + pid + "/status")));
@@ -29,7 +29,7 @@ record Memory(long residentMegabytes, long heapMegabytes) {
         }
     }
 
-    /** 0 where nothing had to be collected. */
+    /** Returns the largest heap size after a collection, or 0 if no collection has run. */
     static long heapMegabytes(long pid, Path logs) throws IOException {
         try {
             return COLLECTION

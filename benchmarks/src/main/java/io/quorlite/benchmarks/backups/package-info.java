@@ -1,4 +1,4 @@
-/** What backups and restorations take. */
+/** Benchmarks of the time and memory that backup and restore need. */
 @NullMarked
 package io.quorlite.benchmarks.backups;
 

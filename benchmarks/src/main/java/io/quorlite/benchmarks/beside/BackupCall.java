@@ -8,7 +8,10 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
-/** Has a node make a backup, and takes it: no program is started for that, which would need the cores itself. */
+/**
+ * Requests and downloads a backup directly over the admin socket. Starting the CLI instead would compete with the node
+ * for CPU.
+ */
 final class BackupCall {
     private static final int BUFFER_BYTES = 1 << 16;
     private static final String REQUEST =
@@ -16,7 +19,7 @@ final class BackupCall {
 
     private BackupCall() {}
 
-    /** How long the reply is. */
+    /** Downloads a backup and returns the size of the HTTP response in bytes. */
     static long receivedBytes(Path adminSocket) throws IOException {
         try (SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX)) {
             channel.connect(UnixDomainSocketAddress.of(adminSocket));

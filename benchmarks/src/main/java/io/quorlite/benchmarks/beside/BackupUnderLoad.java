@@ -17,7 +17,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Puts per second without and with a backup that is being made, in pairs, on one node. */
+/** Measures puts per second on one node with and without a backup in progress, in paired runs. */
 @Command(
         name = "backup-under-load",
         mixinStandardHelpOptions = true,
@@ -74,7 +74,7 @@ public final class BackupUnderLoad implements Callable<Integer> {
         List<Double> lost = new ArrayList<>();
         say("%8s %8s %6s %9s %8s%n", "puts/s", "with", "lost", "seconds", "MB");
         for (int pair = 0; pair <= pairs; pair++) {
-            target.compactPhysically(COMPACTION_SECONDS_MAX); // so that all backups are as large
+            target.compactPhysically(COMPACTION_SECONDS_MAX); // so that all backups have the same size
             Seen before = puts.run(inFlight, seconds / 2);
             FutureTask<Long> backup = new FutureTask<>(() -> BackupCall.receivedBytes(socket));
             long start = System.nanoTime();

@@ -1,4 +1,4 @@
-/** What a backup costs those who write meanwhile. */
+/** A benchmark of how much a concurrent backup reduces write throughput. */
 @NullMarked
 package io.quorlite.benchmarks.beside;
 

@@ -10,7 +10,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Members of dqlite's on one disk, each a process with a directory of its own and default settings. All of them vote. */
+/**
+ * A dqlite cluster on one disk. Each member is a voter and runs as a process with its own directory and default
+ * settings.
+ */
 public final class DqliteCluster implements AutoCloseable {
     private static final long START_SECONDS_MAX = 30;
 
@@ -18,7 +21,11 @@ public final class DqliteCluster implements AutoCloseable {
     private final List<Integer> ports = new ArrayList<>();
     private final List<ServerProcess> members = new ArrayList<>();
 
-    /** @param program what {@code .ci/install-dqlite} builds */
+    /**
+     * Starts the cluster.
+     *
+     * @param program the server binary that {@code .ci/install-dqlite} builds
+     */
     public DqliteCluster(Path program, Path directory, int nodes) throws IOException, InterruptedException {
         this.directory = directory;
         try {
@@ -40,7 +47,7 @@ public final class DqliteCluster implements AutoCloseable {
         ports.add(port);
     }
 
-    /** The first is a cluster of its own, which takes in the others. */
+    /** Adds the other nodes to the first node, which starts as a single-node cluster. */
     private void unite() throws IOException, InterruptedException {
         int leader = awaitLeader();
         try (DqliteConnection connection = new DqliteConnection(leader)) {
@@ -62,7 +69,7 @@ public final class DqliteCluster implements AutoCloseable {
                         return leader;
                     }
                 } catch (IOException | RefusedException e) {
-                    // it is starting, or ended: another may know
+                    // the node is starting or has exited; try the next one
                 }
             }
             TimeUnit.MILLISECONDS.sleep(20);
@@ -70,7 +77,7 @@ public final class DqliteCluster implements AutoCloseable {
         throw new IOException("dqlite has no leader within " + START_SECONDS_MAX + " s: see " + directory);
     }
 
-    /** To whoever leads, as dqlite's own clients do: others answer nothing. */
+    /** Connects to the leader and opens a database, as dqlite's own clients do. Followers do not serve queries. */
     public DqliteConnection connect(String database) throws IOException, InterruptedException, RefusedException {
         DqliteConnection connection = new DqliteConnection(awaitLeader());
         connection.open(database);

@@ -14,13 +14,13 @@ import java.util.Map;
 import jdk.net.ExtendedSocketOptions;
 
 /**
- * One connection to a dqlite node, which answers one request after the other. Statements are prepared once and kept, as a Go program
- * does that cares for speed. Not thread-safe.
+ * A connection to a dqlite node, with one request in flight at a time. Prepared statements are cached, as in a
+ * performance-conscious Go application. Not thread-safe.
  *
  * @see <a href="https://dqlite.io/docs/reference/wire-protocol">the protocol</a>
  */
 public final class DqliteConnection implements AutoCloseable {
-    /** What a node refused. */
+    /** An error response from a dqlite node. */
     public static final class RefusedException extends Exception {
         private static final long serialVersionUID = 1;
         private static final int SQLITE_BUSY = 5;
@@ -32,7 +32,10 @@ public final class DqliteConnection implements AutoCloseable {
             this.code = code;
         }
 
-        /** Whether somebody else was writing; extended codes have more above the lowest byte. */
+        /**
+         * Returns whether the error is {@code SQLITE_BUSY} or one of its extended codes, meaning that another client
+         * was writing.
+         */
         public boolean isBusy() {
             return (code & 0xff) == SQLITE_BUSY;
         }
@@ -68,7 +71,7 @@ public final class DqliteConnection implements AutoCloseable {
         socket.getOutputStream().write(hello.putLong(PROTOCOL).array());
     }
 
-    /** The port of whoever leads, as far as this node knows; 0 if it knows nobody. */
+    /** Returns the leader's port according to this node, or 0 if the node knows no leader. */
     int leaderPort() throws IOException, RefusedException {
         ByteBuffer answer = ask(request.of(LEADER).number(0));
         answer.getLong();
@@ -76,7 +79,7 @@ public final class DqliteConnection implements AutoCloseable {
         return address.isEmpty() ? 0 : Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
     }
 
-    /** Takes a node into the cluster, as one that votes. */
+    /** Adds a node to the cluster as a voter. */
     void join(long id, int port) throws IOException, RefusedException {
         ask(request.of(ADD).number(id).text("127.0.0.1:" + port));
         ask(request.of(ASSIGN).number(id).number(VOTER));
@@ -86,19 +89,23 @@ public final class DqliteConnection implements AutoCloseable {
         ask(request.of(OPEN).text(database).number(0).text(""));
     }
 
-    /** @param parameters longs and texts */
+    /**
+     * Executes a statement that returns no rows.
+     *
+     * @param parameters {@code Long} and {@code String} values
+     */
     public void update(String sql, Object... parameters) throws IOException, RefusedException {
         int statement = prepared(sql);
         ask(request.of(EXECUTE).pair(0, statement).parameters(parameters));
     }
 
-    /** Reads every cell of every row. */
+    /** Runs a query and decodes every cell of every row. */
     public DqliteRows query(String sql, Object... parameters) throws IOException, RefusedException {
         int statement = prepared(sql);
         DqliteRows rows = new DqliteRows();
         ByteBuffer part = ask(request.of(QUERY).pair(0, statement).parameters(parameters));
         while (rows.read(part)) {
-            // A node sends the next part when this one is acknowledged, which Linux would put off for 40 ms.
+            // The node sends the next part only after a TCP ACK for this one, which Linux would delay by 40 ms.
             socket.setOption(ExtendedSocketOptions.TCP_QUICKACK, true);
             part = answer();
         }
@@ -138,7 +145,7 @@ public final class DqliteConnection implements AutoCloseable {
         return answer;
     }
 
-    /** A text ends with a zero, and fills whole words. */
+    /** Reads a string, which is zero-terminated and padded to a multiple of eight bytes. */
     static String text(ByteBuffer from) {
         int start = from.position();
         int end = start;

@@ -3,7 +3,10 @@ package io.quorlite.benchmarks.dqlite;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** What a query gave: how many rows, and the last integer. Every cell is decoded, as a program would. Not thread-safe. */
+/**
+ * A query's result, reduced to the row count and the last integer value. Every cell is still decoded, as an application
+ * would do. Not thread-safe.
+ */
 public final class DqliteRows {
     private static final long MORE_COME = 0xeeeeeeeeeeeeeeeeL;
     private static final long ALL_THERE = 0xffffffffffffffffL;
@@ -23,7 +26,7 @@ public final class DqliteRows {
         return lastInteger;
     }
 
-    /** Takes a part of the answer, and returns whether more parts come. */
+    /** Decodes one part of the response, and returns whether more parts follow. */
     boolean read(ByteBuffer part) throws IOException {
         int columns = (int) part.getLong();
         for (int i = 0; i < columns; i++) {
@@ -39,7 +42,7 @@ public final class DqliteRows {
         throw new IOException("dqlite's rows have no end");
     }
 
-    /** A row begins with its cells' types, half a byte each, in whole words. */
+    /** Decodes one row. A row starts with its cells' types, four bits each, padded to a multiple of eight bytes. */
     private void row(ByteBuffer part, int columns) throws IOException {
         int types = part.position();
         int words = (columns + 2 * Message.WORD - 1) / (2 * Message.WORD);

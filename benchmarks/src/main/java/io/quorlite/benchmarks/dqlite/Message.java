@@ -4,7 +4,9 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 
-/** Writes one request: a head of eight bytes, and fields that each fill whole words of eight bytes. Not thread-safe. */
+/**
+ * An encoder for dqlite requests: an eight-byte header followed by fields padded to eight-byte words. Not thread-safe.
+ */
 final class Message {
     static final int WORD = 8;
 
@@ -14,7 +16,7 @@ final class Message {
 
     private final ByteBuffer bytes = ByteBuffer.allocate(BYTES_MAX).order(ByteOrder.LITTLE_ENDIAN);
 
-    /** Begins anew. */
+    /** Resets the buffer and starts a request of the given type. */
     Message of(int type) {
         bytes.clear();
         bytes.putInt(0).putInt(type);
@@ -26,7 +28,7 @@ final class Message {
         return this;
     }
 
-    /** Two numbers in one word. */
+    /** Appends two 32-bit numbers as one word. */
     Message pair(int first, int second) {
         bytes.putInt(first).putInt(second);
         return this;
@@ -37,7 +39,7 @@ final class Message {
         return pad();
     }
 
-    /** A statement's parameters: longs and texts. Without any there is no field. */
+    /** Appends a statement's {@code Long} and {@code String} parameters. Appends nothing if there are none. */
     Message parameters(Object... values) {
         if (values.length == 0) {
             return this;
@@ -64,7 +66,7 @@ final class Message {
         return this;
     }
 
-    /** To be sent as it is. */
+    /** Fills in the length and returns the buffer, ready to send. */
     ByteBuffer end() {
         bytes.putInt(0, bytes.position() / WORD - 1);
         return bytes.flip();

@@ -1,4 +1,4 @@
-/** A client of dqlite's, as small as the comparison needs: its messages over a socket, and three nodes that become a cluster. */
+/** A minimal dqlite client and cluster launcher for comparison benchmarks. */
 @NullMarked
 package io.quorlite.benchmarks.dqlite;
 

@@ -11,7 +11,10 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** This store and etcd, three members each with their default timers: how long writes pause when the leader is killed. */
+/**
+ * The {@code leader-kill} benchmark: measures how long writes pause after the leader is killed, for three-member
+ * Quorlite and etcd clusters with default timeouts.
+ */
 @Command(
         name = "leader-kill",
         mixinStandardHelpOptions = true,
@@ -43,7 +46,7 @@ public final class LeaderKill implements Callable<Integer> {
             groups.add(new ServerGroup(ServerGroup.Kind.ETCD, etcd, data.resolve("etcd"), MEMBERS, List.of()));
         }
         new LeaderLoss(groups, kills).run();
-        Files.deleteIfExists(data); // each group cleared up after itself
+        Files.deleteIfExists(data); // each group has deleted its own data
         return 0;
     }
 }

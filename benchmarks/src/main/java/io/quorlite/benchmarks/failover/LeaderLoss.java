@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * How long no write is acknowledged when the leader of three is killed with {@code kill -9}: the same client on both servers, alternately.
- * After each kill the member is started again and given time to catch up.
+ * Measures the gap in acknowledged writes after {@code kill -9} of the leader of three members. The same client runs
+ * against Quorlite and etcd alternately. After each kill the member is restarted and given time to catch up.
  */
 final class LeaderLoss {
     private static final int WRITES = 200;
@@ -43,7 +43,7 @@ final class LeaderLoss {
         runs.forEach(System.out::println);
     }
 
-    /** A group under load, and what was seen of it. */
+    /** One cluster under load, with its measured write pauses. */
     private final class Run implements AutoCloseable {
         private final ServerGroup group;
         private final Leadership leadership;

@@ -13,9 +13,9 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A put every few milliseconds, to the members in turn, whatever became of those before: so what is seen is when the group takes writes,
- * not how long a client waits for the answer to one that was lost with the leader. Knows the longest time without an acknowledged one.
- * Thread-safe.
+ * An open-loop writer that sends a put every 5 ms to the members in rotation, without waiting for earlier puts, and
+ * tracks the longest gap between acknowledgements. The gap thus shows when the cluster accepts writes again, not how
+ * long a lost request takes to time out. Thread-safe.
  */
 final class SteadyPuts implements AutoCloseable {
     private static final long PERIOD_MILLIS = 5;
@@ -25,7 +25,7 @@ final class SteadyPuts implements AutoCloseable {
 
     private final List<ManagedChannel> channels = new ArrayList<>();
     private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1);
-    private int number; // the timer's thread alone
+    private int number; // confined to the timer thread
     private long acknowledged; // guarded by this, as are the next two
     private long lastNanos = System.nanoTime();
     private long longestNanos;
@@ -41,7 +41,7 @@ final class SteadyPuts implements AutoCloseable {
 
     private void put() {
         ManagedChannel channel = channels.get(number % channels.size());
-        channel.resetConnectBackoff(); // a member that is back is asked again at once
+        channel.resetConnectBackoff(); // reconnect immediately to a restarted member
         KVGrpc.newStub(channel)
                 .withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS)
                 .put(
@@ -56,7 +56,7 @@ final class SteadyPuts implements AutoCloseable {
                             }
 
                             @Override
-                            public void onError(Throwable failure) {} // a pause is what shows
+                            public void onError(Throwable failure) {} // failures show up as a gap in acknowledgements
 
                             @Override
                             public void onCompleted() {}
@@ -72,7 +72,7 @@ final class SteadyPuts implements AutoCloseable {
         notifyAll();
     }
 
-    /** Waits until so many more are acknowledged. */
+    /** Waits until {@code count} more puts have been acknowledged. */
     synchronized void awaitMore(int count, long seconds) throws InterruptedException {
         long goal = acknowledged + count;
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
@@ -85,7 +85,7 @@ final class SteadyPuts implements AutoCloseable {
         }
     }
 
-    /** The longest time between two acknowledged writes since this was last asked, in milliseconds. */
+    /** Returns the longest gap between two acknowledged writes since the previous call, in milliseconds. */
     synchronized long takeLongestPauseMillis() {
         long pause = TimeUnit.NANOSECONDS.toMillis(longestNanos);
         longestNanos = 0;

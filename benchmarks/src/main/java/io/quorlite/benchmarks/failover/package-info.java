@@ -1,4 +1,4 @@
-/** What clients see of a leader that is lost. */
+/** A benchmark of how long clients cannot write after the leader fails. */
 @NullMarked
 package io.quorlite.benchmarks.failover;
 

@@ -8,7 +8,10 @@ import java.util.function.BooleanSupplier;
 import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 
-/** Keeps as many operations in flight as asked: each that ends starts the next. Errors are counted apart from successes. */
+/**
+ * A closed-loop load generator: keeps a fixed number of operations in flight by starting a new one whenever one
+ * completes. Errors are counted separately from successes.
+ */
 public final class ClosedLoop {
     private static final long HIGHEST_MICROS = TimeUnit.MINUTES.toMicros(1);
     private static final long POLL_MILLIS = 5;
@@ -20,7 +23,7 @@ public final class ClosedLoop {
         this.operation = operation;
     }
 
-    /** Runs for about {@code seconds}, then lets what is in flight end. */
+    /** Runs for about {@code seconds}, then waits for the operations in flight. */
     public Seen run(int inFlight, double seconds) throws InterruptedException {
         Run run = new Run(inFlight, (long) (seconds * 1e9));
         for (int i = 0; i < inFlight; i++) {
@@ -29,7 +32,7 @@ public final class ClosedLoop {
         return run.end(seconds);
     }
 
-    /** Runs until {@code done} says so, asked every few milliseconds, but not longer than {@code secondsMax}. */
+    /** Runs until {@code done} returns true, polled every 5 ms, or until {@code secondsMax} has elapsed. */
     public Seen runUntil(int inFlight, double secondsMax, BooleanSupplier done) throws InterruptedException {
         Run run = new Run(inFlight, (long) (secondsMax * 1e9));
         for (int i = 0; i < inFlight; i++) {
@@ -42,7 +45,7 @@ public final class ClosedLoop {
         return run.end(0);
     }
 
-    /** One operation; returns 1 if it succeeded, else 0. */
+    /** Runs one operation. Returns 1 if it succeeded in time, otherwise 0. */
     long once(double secondsMax) throws InterruptedException {
         CountDownLatch ended = new CountDownLatch(1);
         AtomicLong succeeded = new AtomicLong();

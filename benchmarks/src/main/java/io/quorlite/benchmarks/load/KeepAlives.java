@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** Renewals of leases, over one stream a connection, as clients keep theirs. Answers on a stream come in the order of the requests. */
+/**
+ * Lease keep-alive requests, over one long-lived stream per connection as real clients send them. A stream's responses
+ * arrive in request order.
+ */
 public final class KeepAlives implements Operation {
     private static final int STREAMS = 6;
     private static final long TTL_SECONDS = 3_600;
@@ -42,7 +45,7 @@ public final class KeepAlives implements Operation {
             this.requests = target.lease(number).leaseKeepAlive(this);
         }
 
-        /** In one step, so that the queue has the order of the stream. */
+        /** Sends a keep-alive. Synchronized so that the queue's order matches the stream's. */
         synchronized void renew(Done done) {
             waiting.add(done);
             requests.onNext(request);

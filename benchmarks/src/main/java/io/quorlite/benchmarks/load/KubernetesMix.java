@@ -12,8 +12,8 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What API servers ask together: of ten operations four list a namespace of a hundred objects, four list it and open a watch from
- * there, which ends when the server has confirmed it, and two update an object.
+ * A workload that models kube-apiserver. Of every ten operations, four list a namespace of 100 objects, four list it
+ * and then open a watch from that revision until the server confirms it, and two update an object.
  */
 public final class KubernetesMix implements Operation {
     private static final int NAMESPACE_KEYS = 100;
@@ -32,7 +32,7 @@ public final class KubernetesMix implements Operation {
     public void start(int number, Done done) {
         int kind = Math.floorMod(number, 10);
         if (kind < 2) {
-            updates.start(number / 10 * 2 + kind, done); // every key in turn
+            updates.start(number / 10 * 2 + kind, done); // consecutive numbers, so that every key is updated
         } else if (kind < 6) {
             Reads.range(target, number, namespace(number), done.with(RowCount::rows));
         } else {
@@ -89,7 +89,7 @@ public final class KubernetesMix implements Operation {
         return ByteString.copyFrom(String.format("%s%08d", Puts.PREFIX, number), StandardCharsets.US_ASCII);
     }
 
-    /** A watch that ends with the server's word that it is there. */
+    /** A watch that is cancelled as soon as the server confirms its creation. */
     private static final class WatchOnce implements ClientResponseObserver<WatchRequest, WatchResponse> {
         private final long rows;
         private final Done done;
@@ -111,7 +111,7 @@ public final class KubernetesMix implements Operation {
             if (!ended && requests != null) {
                 ended = true;
                 requests.cancel(
-                        "seen", null); // not completed: a server goes on telling a client that has no more to say
+                        "seen", null); // cancel, because the server keeps sending events after a half-close
                 done.succeeded(rows);
             }
         }

@@ -9,11 +9,15 @@ import io.quorlite.etcd.proto.rpc.StatusResponse;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Who leads a group, as its members say. */
+/** Finds a cluster's leader by querying the status of all members. */
 public final class Leadership implements AutoCloseable {
     private final List<ManagedChannel> channels;
 
-    /** @param ports the members' client ports */
+    /**
+     * Connects to the members.
+     *
+     * @param ports the members' client ports
+     */
     public Leadership(List<Integer> ports) {
         this.channels = ports.stream()
                 .map(port -> NettyChannelBuilder.forAddress("127.0.0.1", port)
@@ -22,7 +26,7 @@ public final class Leadership implements AutoCloseable {
                 .toList();
     }
 
-    /** Waits until all members follow one leader, and returns its number, from 0. */
+    /** Waits until all members report the same leader, and returns the leader's 0-based index. */
     public int await(long secondsMax) throws InterruptedException {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(secondsMax);
         while (System.nanoTime() < deadline) {
@@ -50,7 +54,7 @@ public final class Leadership implements AutoCloseable {
                 leaderId = status.getLeader();
                 leader = status.getHeader().getMemberId() == leaderId ? i : leader;
             } catch (StatusRuntimeException e) {
-                return -1; // it is starting
+                return -1; // the member is still starting
             }
         }
         return leader;

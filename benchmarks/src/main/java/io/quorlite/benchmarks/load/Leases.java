@@ -2,7 +2,7 @@ package io.quorlite.benchmarks.load;
 
 import io.quorlite.etcd.proto.rpc.LeaseGrantRequest;
 
-/** Grants of leases. */
+/** The lease grant workload. */
 public final class Leases {
     private static final long TTL_SECONDS = 300;
 

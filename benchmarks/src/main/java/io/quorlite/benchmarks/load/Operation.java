@@ -3,19 +3,23 @@ package io.quorlite.benchmarks.load;
 import io.grpc.stub.StreamObserver;
 import java.util.function.ToLongFunction;
 
-/** Something a client does over and over. */
+/** A client operation that a load generator runs repeatedly. */
 public interface Operation {
-    /** Starts one; it ends by one call of {@code done}, from any thread. */
+    /** Starts one operation. It must complete with exactly one call to {@code done}, from any thread. */
     void start(int number, Done done);
 
-    /** Hears how an operation ended. */
+    /** A callback for the outcome of an operation. */
     interface Done {
-        /** @param items rows that came back, or 1 */
+        /**
+         * Reports success.
+         *
+         * @param items the number of rows returned, or 1 for an operation without rows
+         */
         void succeeded(long items);
 
         void failed(Throwable reason);
 
-        /** An observer that ends the operation with the call. */
+        /** Returns a gRPC observer that completes the operation when the call completes. */
         default <R> StreamObserver<R> with(ToLongFunction<R> items) {
             return new StreamObserver<>() {
                 private long count;

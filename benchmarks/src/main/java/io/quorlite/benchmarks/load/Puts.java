@@ -6,7 +6,10 @@ import io.quorlite.etcd.proto.rpc.PutRequest;
 import java.nio.charset.StandardCharsets;
 import java.util.Random;
 
-/** Puts to a fixed set of keys, which are drawn with a stride prime to their number, so that as many puts reach each once. */
+/**
+ * Puts to a fixed set of keys. Keys are visited with a stride coprime to their count, so N consecutive puts write each
+ * of N keys once.
+ */
 public final class Puts implements Operation {
     static final String PREFIX = "/bench/";
     private static final byte[] PREFIX_BYTES = PREFIX.getBytes(StandardCharsets.US_ASCII);

@@ -8,7 +8,7 @@ import io.quorlite.etcd.proto.rpc.RangeRequest;
 import io.quorlite.etcd.proto.rpc.RangeResponse;
 import java.nio.charset.StandardCharsets;
 
-/** Reads of one key, of pages, of everything, and counts. */
+/** The read workloads: single-key gets, lists, paginated lists and counts. */
 public final class Reads {
     private static final ByteString FIRST = ByteString.copyFrom(Puts.PREFIX, StandardCharsets.US_ASCII);
     private static final ByteString END = ByteString.copyFrom("/bench0", StandardCharsets.US_ASCII);
@@ -25,7 +25,7 @@ public final class Reads {
                         done.with(RangeResponse::getKvsCount));
     }
 
-    /** The first {@code limit} keys; all for 0. */
+    /** Returns an operation that lists the first {@code limit} keys, or all keys if {@code limit} is 0. */
     public static Operation list(Target target, int limit) {
         return (number, done) ->
                 range(target, number, everything().setLimit(limit).build(), done.with(RowCount::rows));
@@ -36,7 +36,7 @@ public final class Reads {
                 target.kv(number).range(everything().setCountOnly(true).build(), done.with(response -> 1));
     }
 
-    /** Everything, page after page at the first page's revision, as a Kubernetes API server lists. */
+    /** Returns an operation that lists all keys page by page at the first page's revision, as kube-apiserver does. */
     public static Operation pages(Target target, int limit) {
         return (number, done) -> page(target, number, everything().setLimit(limit), 0, done);
     }

@@ -14,8 +14,9 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 
 /**
- * A reply to a range of which the client reads as much as paging needs: how many rows came, the last one's key, whether more follow
- * and at which revision. Client and servers share the machine: an object for every row would measure the client.
+ * A Range response decoded only as far as pagination needs: the row count, the last key, whether more rows follow, and
+ * the revision. The client shares the machine with the servers, so allocating an object per row would distort the
+ * measurement.
  */
 record RowCount(long rows, ByteString lastKey, boolean more, long revision) {
     static final MethodDescriptor<RangeRequest, RowCount> RANGE = KVGrpc.getRangeMethod().toBuilder(
@@ -59,7 +60,7 @@ record RowCount(long rows, ByteString lastKey, boolean more, long revision) {
             return new RowCount(rows, lastKey, more, revision);
         }
 
-        /** Both servers write a row's key first; the rest of the row is passed over. */
+        /** Reads a row's key and skips the rest of the row. Both Quorlite and etcd encode the key first. */
         private static ByteString key(CodedInputStream reply) throws IOException {
             int limit = reply.pushLimit(reply.readRawVarint32());
             ByteString key = ByteString.EMPTY;

@@ -3,12 +3,12 @@ package io.quorlite.benchmarks.load;
 import org.HdrHistogram.Histogram;
 
 /**
- * What a run saw.
+ * The result of one load run.
  *
- * @param value what its row tells: operations a second, where it is nothing else
- * @param operations that succeeded
- * @param items rows or events they brought
- * @param latency in microseconds
+ * @param value the value for the report row; operations per second unless overridden
+ * @param operations the number of successful operations
+ * @param items the number of rows or events that the operations returned
+ * @param latency the latency histogram, in microseconds
  */
 public record Seen(double value, long operations, long items, long errors, long nanos, Histogram latency) {
     Seen(long operations, long items, long errors, long nanos, Histogram latency) {

@@ -1,6 +1,9 @@
 package io.quorlite.benchmarks.load;
 
-/** What a small cluster asks in a quiet hour: by turns a put, an update and a list of 50 objects, and a get after each. */
+/**
+ * The light workload of a small Kubernetes cluster: a cycle of a put, an update and a list of 50 objects, each followed
+ * by a get.
+ */
 public final class SmallCluster implements Operation {
     private static final int OBJECTS = 500;
     private static final int VALUE_BYTES = 1024;
@@ -27,7 +30,7 @@ public final class SmallCluster implements Operation {
             case 4 -> list;
             default -> get;
         };
-        // One further with each round: else every put would go to the same member.
+        // Shift by one each cycle; otherwise every put would go to the same member.
         operation.start(number + number / 6, done);
     }
 }

@@ -9,8 +9,8 @@ import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 
 /**
- * Starts an operation at even intervals, whatever became of those before. Latency counts from the moment at which one was due, so that
- * a server that stands still is charged for all who waited.
+ * An open-loop load generator: starts operations at a fixed rate without waiting for earlier ones. Latency is measured
+ * from each operation's scheduled start, which avoids coordinated omission.
  */
 public final class Steady {
     private static final long HIGHEST_MICROS = TimeUnit.MINUTES.toMicros(1);
@@ -25,7 +25,7 @@ public final class Steady {
         this.perSecond = perSecond;
     }
 
-    /** Runs for {@code seconds}, then lets what is in flight end. */
+    /** Runs for {@code seconds}, then waits for the operations in flight. */
     public Seen run(double seconds) throws InterruptedException {
         int count = (int) (seconds * perSecond);
         CountDownLatch open = new CountDownLatch(count);

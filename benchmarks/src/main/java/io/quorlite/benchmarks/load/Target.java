@@ -20,7 +20,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Connections to all members of a group, several to each, and raw asynchronous stubs on them: no retries, no hand-over between threads. */
+/**
+ * The benchmark client's connections to all members of a cluster, several per member. Its asynchronous stubs use no
+ * retries and run callbacks directly on the I/O threads.
+ */
 public final class Target implements AutoCloseable {
     private static final int CHANNELS = 6;
     private static final int REPLY_BYTES_MAX = 256 << 20;
@@ -41,14 +44,14 @@ public final class Target implements AutoCloseable {
             channels.add(NettyChannelBuilder.forAddress("127.0.0.1", ports.get(i % ports.size()))
                     .usePlaintext()
                     .directExecutor()
-                    .disableRetry() // else each call is kept as if it were to be sent again
+                    .disableRetry() // otherwise gRPC buffers every call for a possible retry
                     .maxInboundMessageSize(REPLY_BYTES_MAX)
                     .build());
         }
         named.addAll(channels);
     }
 
-    /** The same connections in a user's name: each request has the token. */
+    /** Returns a view of these connections that adds an auth token to each request. */
     Target with(String token) {
         Metadata header = new Metadata();
         header.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), token);
@@ -61,7 +64,7 @@ public final class Target implements AutoCloseable {
                         .toList());
     }
 
-    /** The stub for a request with this number; neighbours in number go to different members. */
+    /** Returns the stub for the request with this number. Consecutive numbers go to different members. */
     KVGrpc.KVStub kv(int number) {
         return KVGrpc.newStub(channel(number));
     }
@@ -93,7 +96,10 @@ public final class Target implements AutoCloseable {
         return named.get(Math.floorMod(number, named.size()));
     }
 
-    /** Tries until a first put succeeds; before, only whether the ports are open, since the servers that start need the cores. */
+    /**
+     * Retries a put until it succeeds. Until all ports are open it only probes them, to leave the CPU to the starting
+     * servers.
+     */
     public void awaitFirstPut(long seconds) throws InterruptedException {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
         Operation put = new Puts(this, 1, 1);

@@ -9,7 +9,9 @@ import io.quorlite.etcd.proto.rpc.TxnRequest;
 import io.quorlite.etcd.proto.rpc.TxnResponse;
 import java.util.concurrent.atomic.AtomicLongArray;
 
-/** Updates as Kubernetes writes them: if the key is at the revision last seen, put it, else read it. */
+/**
+ * Compare-and-swap updates as Kubernetes makes them: put the key if it is at the last seen revision, otherwise read it.
+ */
 public final class Updates implements Operation {
     private final Target target;
     private final int keys;

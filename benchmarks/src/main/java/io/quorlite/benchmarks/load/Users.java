@@ -13,7 +13,7 @@ import io.quorlite.etcd.proto.rpc.AuthUserListRequest;
 import io.quorlite.etcd.proto.rpc.AuthenticateRequest;
 import java.util.List;
 
-/** Has the servers ask who calls, for a while: the rows' keys are one user's then. */
+/** Enables and disables etcd authentication, with one user that may read and write the benchmark's keys. */
 public final class Users {
     private static final String ROOT = "root";
     private static final String USER = "bench";
@@ -25,7 +25,10 @@ public final class Users {
         this.target = target;
     }
 
-    /** The same connections in the user's name, until {@link #disable}; no others are served. */
+    /**
+     * Enables authentication and returns connections that are logged in as the benchmark user. Other requests are
+     * rejected until {@link #disable}.
+     */
     public Target enable() {
         AuthGrpc.AuthBlockingStub auth = AuthGrpc.newBlockingStub(target.channel(0));
         if (!auth.userList(AuthUserListRequest.getDefaultInstance())

@@ -21,8 +21,9 @@ import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 
 /**
- * Watchers of one prefix while keys in it are written at a fixed rate. Each value begins with the moment at which its put was due,
- * so that latency counts from the intended time (no coordinated omission) to the delivery at a watcher.
+ * The watch fan-out workload: many watchers on one prefix whose keys are written at a fixed rate. Each value starts
+ * with its put's scheduled time, so latency is measured from that time to the delivery at a watcher, without
+ * coordinated omission.
  */
 public final class WatchFanOut {
     private static final String PREFIX = "/watched/";
@@ -45,7 +46,10 @@ public final class WatchFanOut {
         this.writesPerSecond = writesPerSecond;
     }
 
-    /** Writes for {@code seconds}, then waits until everything was delivered, or a bound; operations and items are events. */
+    /**
+     * Writes for {@code seconds}, then waits up to 20 seconds for all events. In the result, both operations and items
+     * count delivered events.
+     */
     public Seen run(double seconds) throws InterruptedException {
         open();
         try {
@@ -62,7 +66,7 @@ public final class WatchFanOut {
             long nanos = System.nanoTime() - start;
             return new Seen(delivered.get(), delivered.get(), errors.get() + Math.max(0, missing), nanos, latency);
         } finally {
-            // Cancelled, not completed: a server goes on telling a client that has nothing more to say.
+            // Cancel the streams, because the server keeps sending events after a half-close.
             streams.forEach(stream -> stream.cancel("enough", null));
             streams.clear();
         }

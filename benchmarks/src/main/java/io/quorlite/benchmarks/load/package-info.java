@@ -1,4 +1,7 @@
-/** The load: raw asynchronous calls on several connections, the same for both servers, and what they saw. */
+/**
+ * Load generators and their results. Quorlite and etcd receive the same raw asynchronous gRPC calls over several
+ * connections.
+ */
 @NullMarked
 package io.quorlite.benchmarks.load;
 

@@ -23,7 +23,9 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
-/** What a caller of the embedded store waits for, one call at a time: a group of one, on this disk, values of 1 KiB. */
+/**
+ * Measures the latency of sequential calls to an embedded single-node datastore on the local disk, with 1 KiB values.
+ */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.SampleTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)

@@ -23,12 +23,12 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
-/** Entries of 1 KiB appended to the log, one sync for all of an append; figures are for an append. */
+/** Measures appending batches of 1 KiB entries to the Raft log, with one sync per batch. Results are per batch. */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
 public class LogAppendBenchmark {
-    /** From which index on the log is begun anew, so that it does not fill the disk. */
+    /** The number of entries after which the log is compacted, so that it does not fill the disk. */
     private static final long KEPT_MAX = 200_000;
 
     @Param({"1", "16", "128"})

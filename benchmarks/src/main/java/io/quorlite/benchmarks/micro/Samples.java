@@ -9,7 +9,7 @@ import java.util.Comparator;
 import java.util.Random;
 import java.util.stream.Stream;
 
-/** What several benchmarks need: keys as Kubernetes has them, values, folders that go again. */
+/** Shared benchmark fixtures: Kubernetes-style keys, values and temporary directories. */
 public final class Samples {
     public static final int KEYS = 10_000;
 
@@ -19,14 +19,14 @@ public final class Samples {
         return Bytes.utf8(String.format("/registry/pods/default/pod-%06d", number % KEYS));
     }
 
-    /** Of random bytes, the same for each size. */
+    /** Returns pseudo-random bytes from a fixed seed. */
     public static Bytes value(int bytes) {
         byte[] value = new byte[bytes];
         new Random(42).nextBytes(value);
         return Bytes.wrap(value);
     }
 
-    /** A new folder below {@code target}, on the disk of the working directory. */
+    /** Creates a temporary directory under {@code target}, so that it is on the working directory's disk. */
     public static Path folder() {
         try {
             Path target = Path.of("target");

@@ -8,9 +8,9 @@ import java.time.temporal.ChronoUnit;
 import java.util.Locale;
 
 /**
- * Under which circumstances was measured: without them figures say nothing.
+ * The environment in which a benchmark ran, without which its results cannot be interpreted.
  *
- * @param load the machine's load average over the last minute at the start, from all it does
+ * @param load the machine's one-minute load average at the start
  */
 public record Circumstances(String command, String date, int processors, String load, String java, String etcd) {
     public static Circumstances now(String command, String etcd) {

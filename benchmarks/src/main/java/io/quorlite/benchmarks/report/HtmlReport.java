@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 
-/** A page: how it was measured, a plot of the ratios of each row, and the table. It needs nothing but itself. */
+/**
+ * A self-contained HTML report with the benchmark's environment, a plot of each row's ratios, and the results table.
+ */
 final class HtmlReport {
     private static final String STYLE = """
             body{font:14px/1.45 system-ui,sans-serif;margin:2em auto;max-width:1180px;color:#222;padding:0 1em}

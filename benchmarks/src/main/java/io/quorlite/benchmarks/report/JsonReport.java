@@ -8,7 +8,7 @@ import io.quorlite.benchmarks.servers.ServerGroup.Kind;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** All rows with all their samples, for programs. What was not measured is null. */
+/** The JSON report, with every sample of every row. Values that were not measured are null. */
 public final class JsonReport {
     private static final Gson GSON =
             new GsonBuilder().setPrettyPrinting().serializeNulls().create();
@@ -20,7 +20,7 @@ public final class JsonReport {
     private record RowView(
             String name, String unit, boolean moreIsBetter, List<SampleView> ours, List<SampleView> etcd) {}
 
-    /** One repetition. */
+    /** The JSON form of one repetition's sample. */
     public record SampleView(
             @Nullable Double value,
             @Nullable Double p50Millis,
@@ -34,7 +34,7 @@ public final class JsonReport {
                 new Report(circumstances, rows.stream().map(JsonReport::view).toList()));
     }
 
-    /** Records, lists and maps as JSON. */
+    /** Serializes records, lists and maps as JSON. */
     public static String text(Object report) {
         return GSON.toJson(report);
     }

@@ -6,7 +6,10 @@ import io.quorlite.benchmarks.servers.ServerGroup.Kind;
 import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 
-/** A row as a line of a Markdown table: medians over the repetitions, and ratios of ours to etcd's within a pair, with their range. */
+/**
+ * Formats result rows as Markdown table lines: medians over the repetitions, and the per-pair ratios of Quorlite to
+ * etcd with their range.
+ */
 public final class MarkdownTable {
     public static final String HEADER = """
             | row | unit | ours | etcd | ratio (range) | p50 ms, ours | etcd | ratio | p99 ms, ours | etcd | ratio | server CPU µs each, ours | etcd | ratio (range) | peak MB, ours | etcd | errors, ours | etcd |

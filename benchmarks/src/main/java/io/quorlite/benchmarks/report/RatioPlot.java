@@ -4,14 +4,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** Ratios on a logarithmic scale around 1, a line for each row, as SVG. Not thread-safe. */
+/** An SVG plot of ratios on a logarithmic scale centered on 1, with one line per result row. Not thread-safe. */
 final class RatioPlot {
     private static final int LABEL_WIDTH = 420;
     private static final int PLOT_WIDTH = 640;
     private static final int LINE_HEIGHT = 20;
     private static final int TOP = 24;
 
-    /** Ratios beyond are drawn at the edge. */
+    /** The scale's limit. Ratios above it, or below its reciprocal, are drawn at the edge. */
     private static final double EDGE = 16;
 
     private static final double[] TICKS = {1 / 16.0, 0.125, 0.25, 0.5, 1, 2, 4, 8, 16};
@@ -20,7 +20,11 @@ final class RatioPlot {
 
     private final List<Line> lines = new ArrayList<>();
 
-    /** @param ratios least first; a row without any is left out */
+    /**
+     * Adds a line to the plot.
+     *
+     * @param ratios the ratios in ascending order; if empty, no line is added
+     */
     void add(String label, double[] ratios, boolean moreIsBetter) {
         if (ratios.length > 0) {
             lines.add(new Line(label, ratios, moreIsBetter));

@@ -6,7 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Writes what was seen beside the table: {@code compare.json} and {@code compare.html}. */
+/** Writes the report files {@code compare.json} and {@code compare.html}. */
 public final class Reports {
     private Reports() {}
 

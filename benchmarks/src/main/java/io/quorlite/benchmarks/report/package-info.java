@@ -1,4 +1,4 @@
-/** What a comparison saw, as a table for a terminal, as JSON, and as a page to look at. */
+/** Renders benchmark results as a Markdown table, as JSON and as an HTML page. */
 @NullMarked
 package io.quorlite.benchmarks.report;
 

@@ -7,13 +7,13 @@ import io.quorlite.benchmarks.load.Target;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 
-/** Puts before and during a compaction that clears away many revisions: how much of the throughput it costs. */
+/** Measures the put throughput that is lost during a compaction of 100,000 revisions. */
 final class CompactionUnderLoad {
     private static final int IN_FLIGHT = 16;
     private static final int VALUE_BYTES = 256;
     private static final int REVISIONS = 100_000;
     private static final long COMPACTION_SECONDS_MAX = 120;
-    /** For all that the rows before have left. */
+    /** The timeout of the first compaction, which removes the history of all earlier workloads. */
     private static final long FIRST_COMPACTION_SECONDS_MAX = 900;
 
     private final Target target;
@@ -25,7 +25,10 @@ final class CompactionUnderLoad {
         this.puts = new ClosedLoop(new Puts(target, keys, VALUE_BYTES));
     }
 
-    /** The share lost in percent; latencies are those of puts while the compaction runs, items are all puts, before and during. */
+    /**
+     * Runs one repetition. The result's value is the throughput lost in percent, its latencies are those of puts during
+     * the compaction, and its items count all puts.
+     */
     Seen run(double seconds) throws InterruptedException {
         if (!clear) {
             target.compactPhysically(FIRST_COMPACTION_SECONDS_MAX);

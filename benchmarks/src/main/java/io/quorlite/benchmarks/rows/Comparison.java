@@ -10,13 +10,14 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Runs the rows: first those on servers that were started once and are warm, then the scenarios, which start their own. Each row runs
- * in pairs, ours and etcd's alternately, so that what else the machine does falls on both. Not thread-safe.
+ * Runs the comparison: first the workloads on warmed-up servers, then the scenarios that start their own servers. Each
+ * measurement alternates between Quorlite and etcd in pairs, so that background load affects both equally. Not
+ * thread-safe.
  */
 public final class Comparison {
-    /** Where servers come from. */
+    /** A factory for the clusters under test. */
     public interface Servers {
-        /** A group that is not started, on directories of its own. */
+        /** Creates a cluster with its own directories, without starting it. */
         ServerGroup make(Kind kind, List<String> tracer) throws IOException;
     }
 
@@ -27,7 +28,11 @@ public final class Comparison {
     private final Settings settings;
     private final Consumer<Row> finished;
 
-    /** @param finished hears of each row as it ends */
+    /**
+     * Creates a comparison.
+     *
+     * @param finished called with each row when its measurement completes
+     */
     public Comparison(Servers servers, List<Kind> kinds, Settings settings, Consumer<Row> finished) {
         this.servers = servers;
         this.kinds = kinds;
@@ -119,7 +124,7 @@ public final class Comparison {
         return row;
     }
 
-    /** Unmeasured: the row's own code is cold before. */
+    /** Runs unmeasured repetitions, because the workload's own code paths are not JIT-compiled yet. */
     private void warmUp(ServerGroup group, Workload.Repetition repetition) throws InterruptedException {
         CpuTrend trend = new CpuTrend(group, REPETITIONS_FLAT);
         long start = System.nanoTime();

@@ -4,11 +4,14 @@ import io.quorlite.benchmarks.load.Seen;
 import io.quorlite.benchmarks.servers.ServerGroup;
 
 /**
- * Whether repeating something still costs the servers less CPU each time: a JVM compiles what it runs often, and has to see it tens of
- * thousands of times first. Not thread-safe.
+ * Detects the end of JIT warm-up by tracking whether the servers' CPU time per item is still falling. A JVM compiles
+ * code only after tens of thousands of executions. Not thread-safe.
  */
 final class CpuTrend {
-    /** A repetition that took less than this share of the least so far shows that compilation goes on. */
+    /**
+     * A repetition that costs less than this fraction of the previous minimum indicates that compilation is still in
+     * progress.
+     */
     private static final double STILL_FALLING = 0.97;
 
     private final ServerGroup group;
@@ -16,13 +19,17 @@ final class CpuTrend {
     private double least = Double.MAX_VALUE;
     private int notLess;
 
-    /** @param flatAfter how many repetitions in a row must not have cost less than the cheapest before them */
+    /**
+     * Creates a tracker.
+     *
+     * @param flatAfter the number of consecutive repetitions without improvement after which the trend counts as flat
+     */
     CpuTrend(ServerGroup group, int flatAfter) {
         this.group = group;
         this.flatAfter = flatAfter;
     }
 
-    /** One more repetition. */
+    /** Runs one repetition and records its CPU cost. */
     Seen repeat(Workload.Repetition repetition, double seconds) throws InterruptedException {
         long before = group.cpuMicros();
         Seen seen = repetition.run(seconds);
@@ -36,7 +43,7 @@ final class CpuTrend {
         return notLess >= flatAfter;
     }
 
-    /** The CPU time of one operation, row or event in the cheapest repetition, in microseconds. */
+    /** Returns the CPU time per operation, row or event in the cheapest repetition, in microseconds. */
     double least() {
         return least;
     }

@@ -4,7 +4,7 @@ import io.quorlite.benchmarks.load.ClosedLoop;
 import io.quorlite.benchmarks.load.Puts;
 import io.quorlite.benchmarks.load.Target;
 
-/** Puts every one of so many keys of 1 KiB once. */
+/** Fills a store by writing each of a given number of keys at least once, with 1 KiB values. */
 final class Filling {
     static final int VALUE_BYTES = 1024;
     private static final int IN_FLIGHT = 128;

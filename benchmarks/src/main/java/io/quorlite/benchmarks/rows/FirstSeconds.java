@@ -10,7 +10,9 @@ import io.quorlite.benchmarks.servers.ServerGroup;
 import java.util.List;
 import java.util.Map;
 
-/** The first seconds of servers that just came up on empty directories, from their first acknowledged put on, without any warm-up. */
+/**
+ * Measures cold performance: the first 20 seconds after the first acknowledged put on freshly started, empty servers.
+ */
 final class FirstSeconds {
     private static final double SECONDS = 20;
     private static final int WRITERS = 16;
@@ -22,7 +24,7 @@ final class FirstSeconds {
 
     private FirstSeconds() {}
 
-    /** Each starts servers of its own: those of the other would not be fresh. */
+    /** Returns the scenarios. Each starts its own servers, so that it measures cold ones. */
     static List<Scenario> all() {
         return List.of(
                 scenario(

@@ -9,7 +9,7 @@ import io.quorlite.benchmarks.servers.ServerGroup;
 import java.util.ArrayList;
 import java.util.List;
 
-/** How much of the rate with few keys is left with many, each kind of server against itself. */
+/** Measures the throughput with many keys as a percentage of the same server's throughput with few keys. */
 final class Growth {
     private static final int FEW = 10_000;
     private static final double WARM_UP_SECONDS = 60;

@@ -7,7 +7,7 @@ import io.quorlite.benchmarks.load.Target;
 import io.quorlite.benchmarks.load.Users;
 import java.util.function.Function;
 
-/** An operation while nobody has to say who calls, and right after in a user's name: how much of the rate is left. */
+/** Measures an operation's throughput with authentication enabled as a percentage of its throughput without. */
 final class InAUsersName {
     private static final int IN_FLIGHT = 128;
 
@@ -21,7 +21,10 @@ final class InAUsersName {
         this.users = new Users(target);
     }
 
-    /** What is left in percent; latencies are those of the user, items are all operations. */
+    /**
+     * Runs one repetition. The result's value is the remaining throughput in percent, its latencies are those with
+     * authentication, and its items count all operations.
+     */
     Seen run(double seconds) throws InterruptedException {
         Seen before = run(target, seconds);
         Target named = users.enable();

@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** Start-up and memory: a start on empty directories, a rest, keys, kill -9, and a start with the keys. */
+/**
+ * Measures startup time and memory: starts on empty directories, idles, fills the store, sends {@code kill -9} and
+ * restarts.
+ */
 final class Lifecycle {
     private static final long REST_SECONDS = 5;
     private static final long FIRST_PUT_SECONDS_MAX = 300;

@@ -12,11 +12,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 
 /**
- * What servers cost that have little to do. Those of both kinds are there together and get the same small load for some minutes, which is
- * all their warm-up; then one kind at a time is measured under it, and all of them without any. Not thread-safe.
+ * Measures the resource use of lightly loaded servers. Quorlite and etcd run at the same time and receive the same
+ * light load for some minutes, which is their only warm-up. Each is then measured separately under that load, and
+ * finally both are measured idle. Not thread-safe.
  */
 final class OrdinaryDay implements AutoCloseable {
-    /** How {@code --rows} finds it, beside the names of its rows. */
+    /** The name by which {@code --rows} selects this scenario, in addition to the names of its rows. */
     static final String NAME = "ordinary day";
 
     static final int PER_SECOND = 60;
@@ -38,7 +39,11 @@ final class OrdinaryDay implements AutoCloseable {
     private final List<Target> targets = new ArrayList<>();
     private final List<Operation> requests = new ArrayList<>();
 
-    /** @param groups not started; they are closed with this */
+    /**
+     * Creates the scenario.
+     *
+     * @param groups clusters that are not started yet; closing this scenario closes them
+     */
     OrdinaryDay(List<ServerGroup> groups, String suffix, double minutes) {
         this.groups = groups;
         this.minutes = minutes;
@@ -83,7 +88,7 @@ final class OrdinaryDay implements AutoCloseable {
         }
     }
 
-    /** All kinds at once, request by request. */
+    /** Warms up all clusters at the same time by alternating requests between them. */
     private void warmUp() throws InterruptedException {
         int kinds = requests.size();
         Operation all = (number, done) -> requests.get(number % kinds).start(number / kinds, done);

@@ -7,14 +7,18 @@ import java.util.List;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 
-/** A row of the table: the repetitions of both kinds of server, the n-th of one paired with the n-th of the other. Not thread-safe. */
+/** A row of the comparison table: the samples for Quorlite and etcd, paired by repetition number. Not thread-safe. */
 public final class Row {
     private final String name;
     private final Unit unit;
     private final List<Sample> ours = new ArrayList<>();
     private final List<Sample> etcd = new ArrayList<>();
 
-    /** @param name says also what an item is, where that is not an operation */
+    /**
+     * Creates an empty row.
+     *
+     * @param name the label, which also names the unit of CPU cost if that is not one operation
+     */
     Row(String name, Unit unit) {
         this.name = name;
         this.unit = unit;
@@ -32,12 +36,14 @@ public final class Row {
         return kind == Kind.QUORLITE ? ours : etcd;
     }
 
-    /** The middle one of a property's values; NaN where there are none. */
+    /** Returns the median of a property over one server kind's samples, or NaN if there are none. */
     public double median(Kind kind, ToDoubleFunction<Sample> property) {
         return middle(samples(kind).stream().mapToDouble(property).toArray());
     }
 
-    /** The ratios of ours to etcd's within a pair, least first; empty without pairs. */
+    /**
+     * Returns the ratio of Quorlite's value to etcd's for each pair, in ascending order. Empty if there are no pairs.
+     */
     public double[] ratios(ToDoubleFunction<Sample> property) {
         return IntStream.range(0, Math.min(ours.size(), etcd.size()))
                 .mapToDouble(i -> property.applyAsDouble(ours.get(i)) / property.applyAsDouble(etcd.get(i)))

@@ -3,11 +3,11 @@ package io.quorlite.benchmarks.rows;
 import io.quorlite.benchmarks.load.Seen;
 
 /**
- * One repetition of a row on one kind of server. What was not measured is {@link Double#NaN}.
+ * The result of one repetition on one kind of server. Values that were not measured are {@link Double#NaN}.
  *
- * @param value in the row's unit
- * @param cpuMicros the servers' processor time for one item
- * @param peakMegabytes the servers' most resident memory during the repetition, all members
+ * @param value the main result, in the row's unit
+ * @param cpuMicros the servers' CPU time per item
+ * @param peakMegabytes the peak resident memory during the repetition, summed over all members
  */
 public record Sample(
         double value, double p50Millis, double p99Millis, double cpuMicros, double peakMegabytes, long errors) {
@@ -23,12 +23,12 @@ public record Sample(
                 seen.errors());
     }
 
-    /** With another value than the operations a second. */
+    /** Creates a sample whose main result is {@code value} instead of operations per second. */
     static Sample of(double value, Seen seen, long cpuMicros, long peakBytes) {
         return of(seen.with(value, seen.operations()), cpuMicros, peakBytes);
     }
 
-    /** Without the servers' processor time and memory. */
+    /** Creates a sample without the servers' CPU time and memory. */
     public static Sample of(Seen seen) {
         return new Sample(
                 seen.value(),

@@ -7,14 +7,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Something that starts, fills or kills servers of its own. One run on fresh directories gives a sample for each of its rows.
+ * A measurement that starts, fills or kills its own servers. One run on fresh directories yields one sample for each of
+ * its rows.
  *
- * @param name how {@code --rows} finds it, beside the names of its rows
- * @param rows names and units, in the order of the samples
- * @param tracer a command that the servers are to be run by; none if empty
+ * @param name the name by which {@code --rows} selects it, in addition to the names of its rows
+ * @param rows the rows' names and units, in the order of the samples
+ * @param tracer a wrapper command for the servers, such as strace; empty for none
  */
 public record Scenario(String name, Map<String, Unit> rows, List<String> tracer, Run run) {
-    /** Runs on a group that is not started; whoever calls closes it. */
+    /** The scenario's body. It receives a cluster that is not started, which the caller closes afterwards. */
     public interface Run {
         List<Sample> on(ServerGroup group) throws Exception;
     }

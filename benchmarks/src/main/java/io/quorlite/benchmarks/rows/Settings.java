@@ -3,13 +3,13 @@ package io.quorlite.benchmarks.rows;
 import java.util.List;
 
 /**
- * What to measure and for how long.
+ * The settings of a comparison.
  *
- * @param words only rows whose names contain one of these
- * @param seconds of a repetition
- * @param warmUpSeconds before the first row, at most
- * @param minutes of a small load before the rows of an ordinary day
- * @param large whether scenarios with a million keys are wanted, too
+ * @param words selects the rows whose names contain any of these strings
+ * @param seconds the duration of one repetition
+ * @param warmUpSeconds the maximum warm-up time before the first row
+ * @param minutes the duration of light load before the "ordinary day" rows are measured
+ * @param large whether to include the scenarios with a million keys
  */
 public record Settings(
         int nodes,
@@ -23,7 +23,9 @@ public record Settings(
     static final int LIFECYCLE_KEYS = 100_000;
     static final int LARGE_KEYS = 1_000_000;
 
-    /** Before a row is measured, at most: its own code is still cold after the warm-up with puts. */
+    /**
+     * Returns the maximum warm-up time per row. The general warm-up uses only puts, so other code paths are still cold.
+     */
     double rowWarmUpSeconds() {
         return warmUpSeconds / 6;
     }

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Puts while every fdatasync and fsync takes 2 ms longer, as on a real disk, which strace sees to for both servers alike. */
+/** Measures puts while strace delays every fsync and fdatasync of both servers by 2 ms, to simulate a real disk. */
 final class SlowSync {
     private static final int DELAY_MICROS = 2_000;
     private static final double WARM_UP_SECONDS = 80;
@@ -28,7 +28,7 @@ final class SlowSync {
                 .flatMap(value -> IN_FLIGHT.stream()
                         .map(width -> "put " + value.name + ", fdatasync 2 ms slower, " + width + " in flight"))
                 .toList();
-        // With seccomp the tracer stops a server at these calls only; it slows the others hardly.
+        // With --seccomp-bpf, strace stops the server only at the traced calls and barely slows the others.
         List<String> strace = List.of(
                 "strace",
                 "-f",
@@ -60,7 +60,7 @@ final class SlowSync {
     }
 
     private Sample sample(ServerGroup group, ClosedLoop puts, int width) throws InterruptedException {
-        puts.run(width, seconds); // what comes to rest from the row before is not this one's
+        puts.run(width, seconds); // unmeasured run, so that leftover work from the previous row is not counted
         group.newPeak();
         long cpuBefore = group.cpuMicros();
         Seen seen = puts.run(width, seconds);

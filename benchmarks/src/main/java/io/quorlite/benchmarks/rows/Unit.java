@@ -1,20 +1,20 @@
 package io.quorlite.benchmarks.rows;
 
-/** What a row's value counts, and which way is better. */
+/** The unit of a row's value, and whether higher is better. */
 public enum Unit {
     PER_SECOND("/s", true),
     EVENTS_PER_SECOND("events/s", true),
     MILLIS("ms", false),
     MEGABYTES("MB", false),
-    /** Of processor time in a second: 10 are a hundredth of a core. */
+    /** CPU milliseconds per second; 10 is 1 % of a core. */
     CPU_MILLIS_PER_SECOND("CPU ms/s", false),
     KILOBYTES_PER_SECOND("KB/s", false),
     SYNCS_PER_SECOND("syncs/s", false),
-    /** Of latency, while something else goes on. */
+    /** The increase in latency during a concurrent activity. */
     PERCENT_MORE("% more", false),
-    /** Of throughput, while something else goes on. */
+    /** The throughput lost during a concurrent activity. */
     PERCENT_LOST("% lost", false),
-    /** Of the rate with few keys, or without users, that is left with many, or with users. */
+    /** The throughput with many keys or with authentication, as a percentage of the baseline. */
     PERCENT_LEFT("% left", true);
 
     private final String sign;

@@ -6,9 +6,12 @@ import io.quorlite.benchmarks.load.Target;
 import io.quorlite.benchmarks.servers.ServerGroup;
 import java.util.Locale;
 
-/** Puts until a put's server CPU has stopped falling, for half of the time at least, or the time is up. Every key is there afterwards. */
+/**
+ * Warms up servers with puts until the CPU time per put stops falling, for at least half of the time limit and at most
+ * all of it. Always continues until every key has been written.
+ */
 final class WarmUp {
-    /** As many as show the server the most calls in the time. */
+    /** The concurrency that gives the server the most calls per second. */
     private static final int IN_FLIGHT = 128;
 
     private static final double SLICE_SECONDS = 3;
@@ -28,7 +31,8 @@ final class WarmUp {
         CpuTrend trend = new CpuTrend(group, SLICES_FLAT);
         long done = 0;
         long start = System.nanoTime();
-        // On a busy machine it may look flat while three JVMs are still compiling.
+        // Run for at least half the time: on a busy machine the trend may look flat while three JVMs are still
+        // compiling.
         while (done < keys || seconds(start) < (trend.flat() ? secondsMax / 2 : secondsMax)) {
             done += trend.repeat(seconds -> puts.run(IN_FLIGHT, seconds), SLICE_SECONDS)
                     .operations();

@@ -15,24 +15,24 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A row's work on servers that are warm.
+ * The workload of one table row, run on warmed-up servers.
  *
- * @param name as in the table, and how {@code --rows} finds it
+ * @param name the row's label, by which {@code --rows} selects it
  */
 record Workload(String name, Unit unit, Start start) {
     private static final List<Integer> IN_FLIGHT = List.of(1, 16, 128, 1000);
 
-    /** Makes the work for one kind of server; what it makes may keep state over the repetitions. */
+    /** Creates the workload for one cluster. The result may keep state across repetitions. */
     interface Start {
         Repetition on(Target target, int keys);
     }
 
-    /** One repetition. */
+    /** One timed run of a workload. */
     interface Repetition {
         Seen run(double seconds) throws InterruptedException;
     }
 
-    /** All rows, in the order of the table. */
+    /** Returns all workloads, in table order. */
     static List<Workload> all() {
         List<Workload> all = new ArrayList<>();
         all.addAll(loops("put 256 B", (t, keys) -> new Puts(t, keys, 256)));

@@ -1,4 +1,7 @@
-/** The rows of the comparison: loads on servers that are warm, and scenarios that start servers of their own. */
+/**
+ * The measurements that make up the rows of the comparison table: workloads on warmed-up servers, and scenarios that
+ * start their own servers.
+ */
 @NullMarked
 package io.quorlite.benchmarks.rows;
 

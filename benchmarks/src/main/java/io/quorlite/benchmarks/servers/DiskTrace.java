@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Sees what processes write and sync, by strace. It slows them: nothing else is measured meanwhile. */
+/**
+ * Traces the writes and syncs of processes with strace. Tracing slows them down, so nothing else is measured at the
+ * same time.
+ */
 final class DiskTrace implements AutoCloseable {
     private static final long ATTACH_SECONDS_MAX = 20;
 
@@ -21,7 +24,7 @@ final class DiskTrace implements AutoCloseable {
         this.strace = strace;
     }
 
-    /** Returns once all threads of the processes are watched. */
+    /** Attaches strace to the processes, and returns once all their threads are traced. */
     static DiskTrace of(List<Long> pids) throws IOException, InterruptedException {
         Path trace = Files.createTempFile("disk", ".strace");
         Path log = Files.createTempFile("disk", ".log");
@@ -50,7 +53,7 @@ final class DiskTrace implements AutoCloseable {
         }
     }
 
-    /** Lets the processes go. */
+    /** Detaches strace and returns the traced disk activity. */
     DiskWork end() throws IOException, InterruptedException {
         strace.destroy();
         strace.waitFor();

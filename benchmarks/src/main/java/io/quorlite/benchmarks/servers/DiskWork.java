@@ -8,17 +8,23 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What processes give a disk to do, from strace's lines of their calls: each page that was written since its file's last sync goes there
- * once, however often it was written. The kernel's own counter, {@code write_bytes} of {@code /proc/PID/io}, takes whole folios, which may have
- * hundreds of pages of which one changed. Not thread-safe.
+ * Estimates disk writes and syncs from strace output. Each page dirtied since its file's last sync counts once, however
+ * often it was written. The kernel's {@code write_bytes} in {@code /proc/PID/io} is not used because it counts whole
+ * folios, which may have hundreds of pages of which only one changed. Not thread-safe.
  */
 final class DiskWork {
-    /** All that {@link #add} wants to see. Writes into mapped memory are not among them; none of the servers stores data by these. */
+    /**
+     * The system calls that {@link #add} needs. Writes to mapped memory are not traced; none of the servers stores data
+     * that way.
+     */
     static final String CALLS = "write,pwrite64,fsync,fdatasync";
 
     private static final long PAGE_BYTES = 4096;
 
-    /** The file, and what follows it: for writes the data, their length, and the place where that is given. */
+    /**
+     * Matches a traced call. The groups are the call, the file path and, for writes, the length and the optional
+     * offset.
+     */
     private static final Pattern CALL = Pattern.compile(
             "\\b(write|pwrite64|fsync|fdatasync)\\(\\d+<(/[^>]*)>(?:, .*?, (\\d+)(?:, (\\d+))?)?[ )].*");
 
@@ -57,7 +63,7 @@ final class DiskWork {
         return syncs;
     }
 
-    /** What was not synced counts, too: the system writes it some time later. */
+    /** Returns the bytes written, including unsynced pages, which the kernel writes back later. */
     long bytes() {
         return PAGE_BYTES
                 * (pages + dirty.values().stream().mapToLong(Set::size).sum());

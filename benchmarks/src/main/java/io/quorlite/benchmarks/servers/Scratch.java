@@ -12,9 +12,9 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
-/** What servers get for as long as they are measured: ports of the loopback address, and folders. */
+/** Temporary resources for servers under test: loopback ports and directories. */
 public final class Scratch {
-    /** Below those that the system gives to connections: one of these might take a port before its server has started. */
+    /** Below the ephemeral range, so that no outgoing connection takes a port before its server has started. */
     private static final int FIRST_PORT = 20_000;
 
     private static final int PORTS = 10_000;
@@ -24,7 +24,7 @@ public final class Scratch {
 
     private Scratch() {}
 
-    /** One that was free a moment ago, and another one each time. */
+    /** Returns a port that was free a moment ago. Each call returns a different port. */
     public static int freePort() throws IOException {
         for (int tried = 1; ; tried++) {
             int port = FIRST_PORT + NEXT.getAndIncrement() % PORTS;
@@ -38,7 +38,7 @@ public final class Scratch {
         }
     }
 
-    /** Removes a folder with all that is in it; does nothing where there is none. */
+    /** Deletes a directory tree. Does nothing if the directory does not exist. */
     public static void remove(Path directory) {
         if (!Files.exists(directory)) {
             return;

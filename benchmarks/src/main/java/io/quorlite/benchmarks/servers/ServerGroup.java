@@ -6,9 +6,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** One, three or more members of one kind of server, each with a directory of its own on the same disk. */
+/** A Quorlite or etcd cluster under test. Each member is a process with its own directory on the same disk. */
 public final class ServerGroup implements AutoCloseable {
-    /** Which server. */
+    /** The server implementation. */
     public enum Kind {
         QUORLITE,
         ETCD
@@ -23,8 +23,10 @@ public final class ServerGroup implements AutoCloseable {
     private final List<String> tracer;
 
     /**
+     * Creates a cluster without starting it.
+     *
      * @param program the server's executable or launcher
-     * @param tracer a command that runs each member as its child, as strace does; none if empty
+     * @param tracer a wrapper command, such as strace, that runs each member as its child; empty for none
      */
     public ServerGroup(Kind kind, Path program, Path directory, int nodes, List<String> tracer) throws IOException {
         this.kind = kind;
@@ -45,7 +47,7 @@ public final class ServerGroup implements AutoCloseable {
         return clientPorts;
     }
 
-    /** Starts every member; those that run already are left alone. */
+    /** Starts all members that are not running yet. */
     public void start() throws IOException {
         Files.createDirectories(directory);
         for (int i = members.size(); i < clientPorts.size(); i++) {
@@ -60,30 +62,32 @@ public final class ServerGroup implements AutoCloseable {
         return ServerProcess.start(command, log, !tracer.isEmpty());
     }
 
-    /** {@code kill -9} of one member. */
+    /** Kills one member with SIGKILL. */
     public void kill(int number) {
         members.get(number).kill();
     }
 
-    /** Starts a member again that was killed. */
+    /** Restarts a killed member. */
     public void restart(int number) throws IOException {
         members.set(number, member(number));
     }
 
-    /** User and system time of all members so far, in microseconds, to a hundredth of a second each. */
+    /**
+     * Returns the total user and system CPU time of all members in microseconds, with a resolution of 10 ms per member.
+     */
     public long cpuMicros() {
         return members.stream().mapToLong(ServerProcess::cpuMicros).sum();
     }
 
-    /** Resident memory of all members now. */
+    /** Returns the current resident memory of all members. */
     public long residentBytes() {
         return members.stream().mapToLong(ServerProcess::residentBytes).sum();
     }
 
-    /** What the disk is given by all members together. */
+    /** The syncs and written bytes of all members together. */
     public record DiskUse(long syncs, long writtenBytes) {}
 
-    /** What the members gave the disk to do while {@code work} ran; they are slower meanwhile. */
+    /** Returns the members' disk activity while {@code work} runs. The tracing slows the members down. */
     public DiskUse diskUseDuring(Work work) throws IOException, InterruptedException {
         try (DiskTrace trace =
                 DiskTrace.of(members.stream().map(ServerProcess::pid).toList())) {
@@ -93,12 +97,12 @@ public final class ServerGroup implements AutoCloseable {
         }
     }
 
-    /** Something that takes a while. */
+    /** An action that runs during a measurement. */
     public interface Work {
         void run() throws InterruptedException;
     }
 
-    /** The sum of the members' most resident memory since the start or the last {@link #newPeak}. */
+    /** Returns the sum of the members' peak resident memory since their start or the last {@link #newPeak}. */
     public long peakBytes() {
         return members.stream().mapToLong(ServerProcess::peakBytes).sum();
     }

@@ -7,12 +7,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** A server under measurement: its process, its client port, the processor time and the memory it uses. */
+/** A server process under test, with access to its CPU time and memory use. */
 public final class ServerProcess implements AutoCloseable {
     /** Linux counts a process's time in hundredths of a second. */
     private static final long MICROS_PER_TICK = 10_000;
 
-    /** What to write into clear_refs to begin a new peak of resident memory (proc(5)). */
+    /** The value to write to {@code clear_refs} to reset the peak resident memory; see proc(5). */
     private static final String NEW_PEAK = "5";
 
     private final Process process;
@@ -23,7 +23,11 @@ public final class ServerProcess implements AutoCloseable {
         this.traced = traced;
     }
 
-    /** @param traced whether {@code command} is a tracer, whose child is the server */
+    /**
+     * Starts a server.
+     *
+     * @param traced whether {@code command} is a tracer, whose child process is the server
+     */
     public static ServerProcess start(List<String> command, Path log, boolean traced) throws IOException {
         Process process = new ProcessBuilder(command)
                 .redirectErrorStream(true)
@@ -32,20 +36,20 @@ public final class ServerProcess implements AutoCloseable {
         return new ServerProcess(process, traced);
     }
 
-    /** User and system time so far, in microseconds, to a hundredth of a second. */
+    /** Returns the user and system CPU time in microseconds, with a resolution of 10 ms. */
     long cpuMicros() {
         String stat = read("stat");
-        // The second field, the program's name, is in parentheses and may hold blanks: count from behind it.
+        // The second field is the program's name in parentheses and may contain spaces, so count the fields after it.
         String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
         return (Long.parseLong(fields[11]) + Long.parseLong(fields[12])) * MICROS_PER_TICK;
     }
 
-    /** Resident memory in bytes. */
+    /** Returns the current resident memory in bytes. */
     long residentBytes() {
         return statusKilobytes("VmRSS:") * 1024;
     }
 
-    /** The most resident memory since the start or the last {@link #newPeak}, in bytes. */
+    /** Returns the peak resident memory in bytes since the start or the last {@link #newPeak}. */
     long peakBytes() {
         return statusKilobytes("VmHWM:") * 1024;
     }
@@ -62,13 +66,13 @@ public final class ServerProcess implements AutoCloseable {
         return process.isAlive();
     }
 
-    /** kill -9, and waits. */
+    /** Sends SIGKILL and waits for the process to exit. */
     void kill() {
         server().destroyForcibly();
         await(process.destroyForcibly());
     }
 
-    /** Stops in order; by force after ten seconds. */
+    /** Stops the server gracefully, and kills it if it has not exited after ten seconds. */
     @Override
     public void close() {
         server().destroy();

@@ -1,4 +1,4 @@
-/** The servers under measurement: their processes, what they use of processor and memory. */
+/** Starts the server processes under test and measures their CPU, memory and disk use. */
 @NullMarked
 package io.quorlite.benchmarks.servers;
 

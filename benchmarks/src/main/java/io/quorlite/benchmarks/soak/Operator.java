@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Does what the schedule says: stops, starts and kills nodes one after the other, in a thread of its own. */
+/** Simulates an operator: restarts and kills nodes one at a time according to the schedule, on a background thread. */
 final class Operator implements AutoCloseable {
     private static final int BACKUPS_KEPT = 2;
 
@@ -26,7 +26,11 @@ final class Operator implements AutoCloseable {
     private volatile boolean over;
     private @Nullable Thread thread;
 
-    /** @param news hears what happened, for people */
+    /**
+     * Creates an operator.
+     *
+     * @param news receives human-readable progress messages
+     */
     Operator(Members members, Sampler sampler, Alarm alarm, Consumer<String> news) {
         this.members = members;
         this.sampler = sampler;
@@ -39,7 +43,10 @@ final class Operator implements AutoCloseable {
         thread.start();
     }
 
-    /** Waits for what has been begun: a node that is being started would outlive the run. */
+    /**
+     * Stops the operator and waits for the step in progress, because a node that is being started would otherwise
+     * outlive the run.
+     */
     @Override
     public void close() throws InterruptedException {
         over = true;
@@ -58,7 +65,7 @@ final class Operator implements AutoCloseable {
                 restart(step);
             }
         } catch (IOException e) {
-            if (!alarm.isRaised()) { // Ctrl-C ends commands, too
+            if (!alarm.isRaised()) { // an earlier alarm, such as Ctrl-C, also terminates running commands
                 alarm.raise(e.toString());
             }
         } catch (InterruptedException e) {
@@ -81,14 +88,14 @@ final class Operator implements AutoCloseable {
         news.accept(String.format(Locale.ROOT, "%s %s in %.1f s", member.name(), what, to - from));
     }
 
-    /** Has the cluster make a backup every so often. */
+    /** Configures the cluster to take a backup every {@code seconds}. */
     void scheduleBackups(long seconds) throws IOException, InterruptedException {
         members.all()
                 .get(0)
                 .run("backup", "schedule", "--every", seconds + "s", "--keep", Integer.toString(BACKUPS_KEPT));
     }
 
-    /** Verifies all backups that are there, and says how many. */
+    /** Verifies all existing backups and returns the number of valid ones. */
     int verifyBackups() throws InterruptedException {
         int good = 0;
         try {
@@ -101,7 +108,7 @@ final class Operator implements AutoCloseable {
         return good;
     }
 
-    /** False for one that the cluster deletes just now, as it has a newer one. */
+    /** Verifies a backup. Returns false if retention deleted the file in the meantime. */
     private boolean isGood(Path backup) throws IOException, InterruptedException {
         try {
             members.all().get(0).run("backup", "verify", backup.toString());

@@ -4,10 +4,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What happens to the nodes of a run, and how often. Pure. In each hour one of them is killed, another each time; in the first hour and every
- * third after it they are restarted in turn before that. So there are long lives to judge. A run of less than an hour does what an hour does, closer together.
+ * The schedule of a soak run. Each hour a different node is killed. In the first hour and every third hour after it, a
+ * rolling restart precedes the kill, so processes still live long enough to show trends. A run shorter than an hour
+ * compresses one hour's schedule. Pure.
  *
- * @param seconds how long the run is
+ * @param seconds the duration of the run
  */
 record Schedule(double seconds) {
     private static final double HOUR = 3600;
@@ -18,7 +19,11 @@ record Schedule(double seconds) {
     private static final double BACKUPS = 6;
     private static final double SAMPLES = 720;
 
-    /** @param node from 0 on */
+    /**
+     * A scheduled restart or kill.
+     *
+     * @param node the node's 0-based index
+     */
     record Step(double atSeconds, int node, boolean kill) {}
 
     List<Step> steps(int nodes) {
@@ -34,17 +39,20 @@ record Schedule(double seconds) {
         return steps;
     }
 
-    /** An hour, or the run where that is shorter. */
+    /** Returns the schedule's period in seconds: one hour, or the run's duration if that is shorter. */
     private double unit() {
         return Math.min(HOUR, seconds);
     }
 
-    /** Every five minutes, as an API server does it. */
+    /** Returns the compaction interval, which for a full hour is five minutes, as in kube-apiserver. */
     long compactionSeconds() {
         return Math.max(10, Math.round(unit() / COMPACTIONS));
     }
 
-    /** Kubernetes' events live for an hour; here a run of an hour is to reach a steady state. */
+    /**
+     * Returns the TTL of event objects. Kubernetes uses one hour; this is shorter so that a one-hour run reaches a
+     * steady state.
+     */
     long eventSeconds() {
         return compactionSeconds();
     }

@@ -20,7 +20,10 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Hours of Kubernetes-like traffic on three nodes that are restarted, killed and backed up meanwhile: does anything go on rising? */
+/**
+ * The {@code soak} command: runs hours of Kubernetes-like traffic on three nodes while restarting, killing and backing
+ * them up, and fails on resource leaks or wrong responses.
+ */
 @Command(
         name = "soak",
         mixinStandardHelpOptions = true,
@@ -72,7 +75,7 @@ public final class Soak implements Callable<Integer> {
     public static void main(String[] arguments) {
         Soak soak = new Soak();
         CompletableFuture<Integer> status = new CompletableFuture<>();
-        // Ctrl-C: the run ends as if its time were over, and the process when that has been told.
+        // On Ctrl-C, end the run as if its time were up, and exit after the result has been reported.
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {
             if (!status.isDone()) {
                 System.out.println("interrupted: what there is so far is judged");
@@ -117,7 +120,7 @@ public final class Soak implements Callable<Integer> {
 
     private SoakJson.Run run(Path parent, Path results) throws IOException, InterruptedException {
         String line = String.format(Locale.ROOT, "soak --hours %s --rate %d", hours, rate);
-        // A folder of its own, as all in it is removed at the end.
+        // Use a dedicated directory, because everything in it is deleted at the end.
         Path data = parent.resolve("soak-" + ProcessHandle.current().pid());
         return new SoakRun(root.resolve("node-agent/bin/node-agent"), data, results, alarm)
                 .run(new Schedule(hours * 3600), rate, leak, Circumstances.now(line, "no etcd"));

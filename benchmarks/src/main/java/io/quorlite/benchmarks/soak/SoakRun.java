@@ -19,7 +19,10 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** From an empty folder to what was seen: the nodes, their traffic, what happens to them, and a line a minute. */
+/**
+ * One soak run: starts the nodes in an empty directory, drives the traffic and restarts, prints a status line each
+ * minute, and returns the recording.
+ */
 final class SoakRun {
     private static final long LINE_SECONDS = 60;
 
@@ -28,7 +31,11 @@ final class SoakRun {
     private final Path results;
     private final Alarm alarm;
 
-    /** @param results where the nodes' logs go */
+    /**
+     * Creates a run.
+     *
+     * @param results the directory to which the nodes' logs are copied
+     */
     SoakRun(Path launcher, Path data, Path results, Alarm alarm) {
         this.launcher = launcher;
         this.data = data;
@@ -54,7 +61,7 @@ final class SoakRun {
                 traffic.start(perSecond);
                 operator.begin(schedule.steps(Members.SIZE));
                 watch(schedule.seconds(), traffic, sampler, news);
-                operator.close(); // all nodes run again
+                operator.close(); // waits until all nodes are running again
                 Recording recording = sampler.recording();
                 int backups = alarm.isRaised() ? 0 : operator.verifyBackups();
                 traffic.settle();

@@ -1,4 +1,7 @@
-/** A cluster under the steady traffic of Kubernetes for hours: whether anything it takes goes on rising, and every answer is right. */
+/**
+ * The soak test: runs a cluster under steady Kubernetes-like traffic for hours, and checks that every response is
+ * correct and that no resource use keeps growing.
+ */
 @NullMarked
 package io.quorlite.benchmarks.soak;
 

@@ -1,9 +1,9 @@
 package io.quorlite.benchmarks.sql;
 
-/** Who is measured. */
+/** A database system under test. */
 enum Contestant {
     OURS("ours"),
-    /** Through sqlite-jdbc in this process: one connection, which syncs its WAL at each commit. */
+    /** Plain SQLite through sqlite-jdbc in this process, with one connection that syncs its WAL at each commit. */
     SQLITE("SQLite"),
     DQLITE("dqlite");
 
@@ -13,7 +13,7 @@ enum Contestant {
         this.title = title;
     }
 
-    /** As tables have it. */
+    /** Returns the name for table headings. */
     String title() {
         return title;
     }

@@ -6,9 +6,12 @@ import io.quorlite.benchmarks.dqlite.DqliteRows;
 import java.io.IOException;
 import java.sql.SQLException;
 
-/** dqlite, with failures as JDBC tells them. */
+/** A benchmark client for dqlite that reports failures as JDBC exceptions. */
 final class DqliteClient implements SqlClient {
-    /** With 16 writers it does most so, or nearly: where they come back sooner, they are in each other's way. */
+    /**
+     * The retry backoff that gives dqlite about its best throughput with 16 writers. Shorter backoffs increase
+     * contention.
+     */
     private static final long PAUSE_MILLIS_MAX = 20;
 
     private final DqliteConnection connection;
@@ -37,7 +40,10 @@ final class DqliteClient implements SqlClient {
         return PAUSE_MILLIS_MAX;
     }
 
-    /** Takes the lock at once: a reader that wants to write later would be refused whenever others wrote meanwhile. */
+    /**
+     * Begins a transaction that takes the write lock immediately. A deferred transaction would fail on its first write
+     * if another client had written in the meantime.
+     */
     @Override
     public void begin() throws SQLException {
         update("BEGIN IMMEDIATE");

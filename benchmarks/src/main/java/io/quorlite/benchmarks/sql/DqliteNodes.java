@@ -4,7 +4,7 @@ import io.quorlite.benchmarks.dqlite.DqliteCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** Members of dqlite's as processes, with clients over the network. */
+/** A dqlite cluster of separate processes, with clients that connect over the network. */
 final class DqliteNodes implements Served {
     private final DqliteCluster cluster;
 

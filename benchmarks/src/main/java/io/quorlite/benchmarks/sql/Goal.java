@@ -6,20 +6,20 @@ import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 
 /**
- * What a row's median is to reach.
+ * A performance target for a row's median.
  *
- * @param text as the table has it
- * @param surplus what is above the goal, or below it if negative; NaN where it was not measured
+ * @param text the target as shown in the table
+ * @param surplus the margin by which a row exceeds the target; negative if missed, NaN if not measured
  */
 record Goal(String text, ToDoubleFunction<SqlRow> surplus) {
-    /** At least so many times another's rate. */
+    /** Returns the target that Quorlite's rate is at least {@code ratio} times that of {@code other}. */
     static Goal times(double ratio, Contestant other) {
         return new Goal(
                 String.format(Locale.ROOT, "≥ %.2g × %s", ratio, other.title()),
                 row -> Row.middle(row.ratios(other)) - ratio);
     }
 
-    /** Our value is below this. */
+    /** Returns the target that Quorlite's value is below {@code value}. */
     static Goal below(double value) {
         return new Goal(
                 String.format(Locale.ROOT, "< %.0f", value), row -> value - row.median(Contestant.OURS, Sample::value));

@@ -7,7 +7,7 @@ import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.Map;
 
-/** JDBC, with statements that are kept, as pools and frameworks do. */
+/** A JDBC benchmark client that caches prepared statements, as connection pools and frameworks do. */
 final class JdbcClient implements SqlClient {
     private final Connection connection;
     private final Map<String, PreparedStatement> statements = new HashMap<>();
@@ -21,7 +21,7 @@ final class JdbcClient implements SqlClient {
         return 1;
     }
 
-    /** The next statement begins the transaction. */
+    /** Turns auto-commit off, so that the next statement begins the transaction. */
     @Override
     public void begin() throws SQLException {
         if (connection.getAutoCommit()) {

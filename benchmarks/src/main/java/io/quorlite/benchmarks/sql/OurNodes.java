@@ -8,7 +8,7 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.List;
 
-/** Members of ours as processes, with clients over the network. */
+/** A Quorlite cluster of separate processes, with clients that connect over the network. */
 final class OurNodes implements Served {
     private static final long LEADER_SECONDS_MAX = 60;
 
@@ -44,7 +44,11 @@ final class OurNodes implements Served {
         return leadership.await(LEADER_SECONDS_MAX);
     }
 
-    /** @param member its number, from 0; beyond the last it begins anew */
+    /**
+     * Connects to one member.
+     *
+     * @param member the 0-based index, taken modulo the number of members
+     */
     SqlClient open(int member, String options) throws SQLException {
         String url = "jdbc:quorlite://127.0.0.1:" + ports().get(member % ports().size()) + "/" + NAME + options;
         return new JdbcClient(DriverManager.getConnection(url));

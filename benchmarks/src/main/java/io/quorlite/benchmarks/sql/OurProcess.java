@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Members of ours in this process, as an application has one that embeds the store; they speak with each other over the network. */
+/** A Quorlite cluster embedded in this process, as in an application. The members replicate over loopback TCP. */
 final class OurProcess implements Served {
     private static final long LEADER_SECONDS_MAX = 60;
 

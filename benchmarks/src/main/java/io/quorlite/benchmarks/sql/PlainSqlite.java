@@ -9,7 +9,7 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 
-/** A file of SQLite's in this process, on the same disk: a commit returns when its WAL is synced. */
+/** A plain SQLite file opened in this process, on the same disk as the clusters. Each commit syncs the WAL. */
 final class PlainSqlite implements Served {
     private final Path directory;
 

@@ -1,12 +1,16 @@
 package io.quorlite.benchmarks.sql;
 
-/** One contestant's database, ready for clients. */
+/** A running database under test that clients can connect to. */
 interface Served extends AutoCloseable {
     String NAME = "bench";
 
     Contestant contestant();
 
-    /** @param client its number, from 0 */
+    /**
+     * Opens a client connection.
+     *
+     * @param client the client's 0-based index
+     */
     SqlClient open(Place place, int client) throws Exception;
 
     @Override

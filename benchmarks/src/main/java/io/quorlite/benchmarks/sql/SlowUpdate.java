@@ -16,9 +16,9 @@ import java.util.concurrent.Future;
 import org.HdrHistogram.Histogram;
 
 /**
- * What a long {@code UPDATE} in an SQL database costs puts of keys on the same members: how much their p99 rises while it runs, first on
- * the leader, then on the others, which repeat it. Plain SQLite does the same work in this process, beside the same puts: that is what the
- * lost cores alone cost.
+ * Measures how much a long SQL {@code UPDATE} raises the p99 latency of key puts on the same members, while it runs on
+ * the leader and is then replayed on the followers. As a control, plain SQLite runs the same statement in this process
+ * beside the same puts, which shows the effect of CPU contention alone.
  */
 final class SlowUpdate {
     private static final int PUTS_PER_SECOND = 200;
@@ -47,7 +47,7 @@ final class SlowUpdate {
                 nodes == 1 ? "1 node" : nodes + " nodes");
     }
 
-    /** Work that takes a while. */
+    /** A long-running action. */
     private interface Task {
         void run() throws Exception;
     }
@@ -92,7 +92,7 @@ final class SlowUpdate {
         }
     }
 
-    /** How many steps take as long as asked, on this machine as it is now. */
+    /** Calibrates the number of recursion steps for which the UPDATE takes the configured time on this machine. */
     private long steps(PlainSqlite file) throws Exception {
         long start = System.nanoTime();
         update(file, STEPS_TRIED);
@@ -100,7 +100,7 @@ final class SlowUpdate {
         return (long) (STEPS_TRIED * settings.updateSeconds() / seconds);
     }
 
-    /** Returns when every member has done it: a read there waits for that. */
+    /** Runs the UPDATE on Quorlite and waits until every member has applied it. */
     private void updateOurs(OurNodes ours, long steps) throws Exception {
         update(ours, steps);
         for (int member = 0; member < nodes; member++) {
@@ -124,7 +124,10 @@ final class SlowUpdate {
         }
     }
 
-    /** As on our members: first one, then all others at once. */
+    /**
+     * Runs the UPDATE on plain SQLite in the cluster's pattern: first once, like the leader, then in parallel, like the
+     * followers.
+     */
     private static void updatePlain(List<PlainSqlite> files, long steps) throws Exception {
         update(files.get(0), steps);
         if (files.size() > 1) {
@@ -146,7 +149,9 @@ final class SlowUpdate {
         }
     }
 
-    /** Puts as long as the work takes. */
+    /**
+     * Sends puts while {@code work} runs, and returns their p99 increase over the baseline {@code calm}, in percent.
+     */
     private static Sample beside(Steady puts, Histogram calm, Task work) throws Exception {
         ExecutorService thread = Executors.newSingleThreadExecutor();
         try {

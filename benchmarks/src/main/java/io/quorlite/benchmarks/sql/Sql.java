@@ -17,7 +17,9 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** SQL databases of ours beside plain SQLite and dqlite, on the same disk and in the same minutes. */
+/**
+ * The {@code sql} benchmark: measures Quorlite's SQL databases, plain SQLite and dqlite alternately on the same disk.
+ */
 @Command(
         name = "sql",
         mixinStandardHelpOptions = true,
@@ -100,7 +102,7 @@ public final class Sql implements Callable<Integer> {
                     .run();
         } finally {
             System.out.println("\ndqlite: " + dqliteVersion());
-            Files.deleteIfExists(data); // each contestant cleared up after itself
+            Files.deleteIfExists(data); // each system under test has deleted its own data
             Path folder = out == null ? root.resolve("benchmarks/target/sql") : out;
             Files.createDirectories(folder);
             Files.writeString(folder.resolve("sql.json"), json(circumstances, seen));

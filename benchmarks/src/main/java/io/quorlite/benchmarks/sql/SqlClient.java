@@ -3,29 +3,30 @@ package io.quorlite.benchmarks.sql;
 import java.sql.SQLException;
 
 /**
- * One connection, alike for all. Parameters are longs and texts. A failure with an SQLState of {@link #REPEAT} changed nothing and may
- * be repeated; one whose SQLState begins with {@link #BROKEN} wants another connection. For one thread.
+ * A benchmark connection with the same interface for all systems under test. Parameters are {@code Long} or
+ * {@code String} values. A failure with SQLState {@link #REPEAT} changed nothing and may be retried; one whose SQLState
+ * starts with {@link #BROKEN} requires a new connection. Not thread-safe.
  */
 interface SqlClient extends AutoCloseable {
     String REPEAT = "40001";
     String BROKEN = "08";
 
-    /** How long to wait at most, by chance, before something is repeated. */
+    /** Returns the upper limit of the random backoff before a retry. */
     long pauseMillisMax();
 
     void begin() throws SQLException;
 
     void commit() throws SQLException;
 
-    /** Ends a transaction that failed; does nothing where there is none. */
+    /** Rolls back a failed transaction. Does nothing if no transaction is open. */
     void rollback() throws SQLException;
 
     void update(String sql, Object... parameters) throws SQLException;
 
-    /** The one integer that a query gives. */
+    /** Runs a query that returns a single integer. */
     long value(String sql, Object... parameters) throws SQLException;
 
-    /** Reads all rows, of an integer and a text each, and returns their number. */
+    /** Runs a query whose rows each have an integer and a string, reads all rows, and returns their count. */
     long rows(String sql, Object... parameters) throws SQLException;
 
     @Override

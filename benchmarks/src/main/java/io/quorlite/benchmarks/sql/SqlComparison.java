@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Runs the rows: first those over the network, then those in the process, then the long {@code UPDATE}. All contestants of a row run in
- * turn, again and again, so that what else the machine does falls on each. Not thread-safe.
+ * Runs the SQL benchmarks: first the network workloads, then the embedded ones, then the long {@code UPDATE}. The
+ * systems under test alternate within each row, so that background load affects them equally. Not thread-safe.
  */
 final class SqlComparison {
     private static final int WARM_UP_CLIENTS = 16;
@@ -17,7 +17,11 @@ final class SqlComparison {
     private final SqlSettings settings;
     private final Consumer<SqlRow> finished;
 
-    /** @param finished hears of each row as it ends */
+    /**
+     * Creates a comparison.
+     *
+     * @param finished called with each row when its measurement completes
+     */
     SqlComparison(SqlSettings settings, Consumer<SqlRow> finished) {
         this.settings = settings;
         this.finished = finished;
@@ -71,7 +75,7 @@ final class SqlComparison {
         try (SqlClient client = served.open(Place.LEADER, 0)) {
             SqlWork.makeTables(client);
         }
-        if (served.contestant() == Contestant.OURS) { // the others are compiled already
+        if (served.contestant() == Contestant.OURS) { // the other systems are native code and need no JIT warm-up
             try (SqlLoop warming =
                     new SqlLoop(SqlWork::transfer, WARM_UP_CLIENTS, client -> served.open(Place.ALL, client))) {
                 warming.run(settings.warmUpSeconds());
@@ -91,7 +95,7 @@ final class SqlComparison {
                         workload.clients(one.contestant()),
                         client -> one.open(workload.place(), client));
                 loops.add(loop);
-                loop.run(settings.seconds()); // unmeasured: the row's own code is cold before
+                loop.run(settings.seconds()); // unmeasured warm-up of this workload's code paths
             }
             for (int pair = 0; pair < settings.pairs(); pair++) {
                 for (int i = 0; i < loops.size(); i++) {

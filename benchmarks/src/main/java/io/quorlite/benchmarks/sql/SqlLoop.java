@@ -16,8 +16,8 @@ import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Clients that each do some work over and over, in a thread and on a connection of their own. What has to be repeated is, after a short
- * pause, and its latency counts from the first attempt; each failed attempt is an error.
+ * A closed-loop SQL load generator in which each client has its own thread and connection. A retryable failure counts
+ * as an error and is retried after a short backoff. Latency is measured from the first attempt.
  */
 final class SqlLoop implements AutoCloseable {
     /** Opens a client's connection. */
@@ -45,7 +45,7 @@ final class SqlLoop implements AutoCloseable {
         }
     }
 
-    /** Runs for about {@code seconds}; what is in flight then ends, but is not begun anew. */
+    /** Runs for about {@code seconds}. Attempts in flight at the end complete but are not retried. */
     Seen run(double seconds) throws InterruptedException, ExecutionException {
         long start = System.nanoTime();
         long end = start + (long) (seconds * 1e9);
@@ -66,7 +66,7 @@ final class SqlLoop implements AutoCloseable {
 
     private record Counted(Histogram latency, long errors) {}
 
-    /** Used by one thread at a time. */
+    /** One client's connection and loop. Used by one thread at a time. */
     private final class Client {
         private final int number;
         private final Door door;
@@ -100,7 +100,7 @@ final class SqlLoop implements AutoCloseable {
             return new Counted(latency, errors);
         }
 
-        /** Returns whether it succeeded; throws what no repetition mends. */
+        /** Makes one attempt and returns whether it succeeded. Throws if the error is not retryable. */
         private boolean attempt(long turn) throws Exception {
             SqlClient open = connection == null ? door.open(number) : connection;
             connection = open;
@@ -127,7 +127,7 @@ final class SqlLoop implements AutoCloseable {
                     connection.close();
                 }
             } catch (SQLException e) {
-                // nothing is measured on it any more
+                // ignored: the measurement is finished
             }
         }
     }

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 
-/** A row of the table: the repetitions of all contestants, of which those with the same number ran in turn. Not thread-safe. */
+/** A row of the SQL results table: each system's samples, paired by repetition number. Not thread-safe. */
 record SqlRow(String name, Unit unit, List<Goal> goals, Map<Contestant, List<Sample>> samples) {
     SqlRow(String name, Unit unit, List<Goal> goals) {
         this(name, unit, goals, new EnumMap<>(Contestant.class));
@@ -24,12 +24,15 @@ record SqlRow(String name, Unit unit, List<Goal> goals, Map<Contestant, List<Sam
         return samples.getOrDefault(contestant, List.of());
     }
 
-    /** The middle one of a property's values; NaN where there are none. */
+    /** Returns the median of a property over one system's samples, or NaN if there are none. */
     double median(Contestant contestant, ToDoubleFunction<Sample> property) {
         return Row.middle(of(contestant).stream().mapToDouble(property).toArray());
     }
 
-    /** The ratios of our value to another's within a repetition, least first; empty where the other was not measured. */
+    /**
+     * Returns the ratio of Quorlite's value to {@code other}'s for each repetition, in ascending order. Empty if
+     * {@code other} was not measured.
+     */
     double[] ratios(Contestant other) {
         List<Sample> ours = of(Contestant.OURS);
         List<Sample> theirs = of(other);

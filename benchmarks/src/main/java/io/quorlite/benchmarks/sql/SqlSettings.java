@@ -5,13 +5,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What to measure, with which programs, and for how long.
+ * The settings of the SQL benchmark.
  *
- * @param directory where all data goes, on one disk
- * @param words only rows whose names contain one of these
- * @param seconds of a repetition
- * @param warmUpSeconds of writes to our members before their first row
- * @param updateSeconds of the long {@code UPDATE}, on a machine that does nothing else
+ * @param directory the directory for all data, on one disk
+ * @param words selects the rows whose names contain any of these strings
+ * @param seconds the duration of one repetition
+ * @param warmUpSeconds the duration of warm-up writes to Quorlite before the first row
+ * @param updateSeconds the duration of the long {@code UPDATE} on an otherwise idle machine
  */
 record SqlSettings(
         Path nodeAgent,

@@ -6,7 +6,10 @@ import java.util.StringJoiner;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 
-/** Rows as lines of a Markdown table: medians over the repetitions, and ratios of ours to the others' within one, with their range. */
+/**
+ * Formats SQL result rows as Markdown table lines: medians over the repetitions, and the per-repetition ratios of
+ * Quorlite to the other systems with their range.
+ */
 final class SqlTable {
     static final String HEADER = """
             | row | unit | ours | SQLite | dqlite | ours to SQLite (range) | ours to dqlite (range) | goal | p50 ms, ours | SQLite | dqlite | p99 ms, ours | SQLite | dqlite | repeated, ours | SQLite | dqlite |

@@ -2,21 +2,25 @@ package io.quorlite.benchmarks.sql;
 
 import java.sql.SQLException;
 
-/** What a client does over and over. */
+/** An SQL operation that a benchmark client runs repeatedly. */
 interface SqlWork {
-    /** Does it once. @param number of this time, over all clients */
+    /**
+     * Runs the operation once.
+     *
+     * @param number the operation's sequence number across all clients
+     */
     void run(SqlClient client, long number) throws SQLException;
 
-    /** Accounts there are. */
+    /** The number of rows in the account table. */
     long ACCOUNTS = 10_000;
 
-    /** Rows of a scan. */
+    /** The number of rows per scan. */
     long SCANNED = 1_000;
 
-    /** Reads in a transaction that only reads. */
+    /** The number of point reads per read-only transaction. */
     int READS = 100;
 
-    /** Prime to the accounts' number, so that as many numbers reach each once. */
+    /** Coprime to the number of accounts, so that consecutive operations visit each account once. */
     long STRIDE = 7_919;
 
     String NOTE =
@@ -39,7 +43,7 @@ interface SqlWork {
         client.update("INSERT INTO event (account, note) VALUES (?, ?)", account(number), NOTE);
     }
 
-    /** Money goes from one account to another, and a line says so. */
+    /** Transfers money between two accounts and inserts an event row, in one transaction. */
     static void transfer(SqlClient client, long number) throws SQLException {
         client.begin();
         client.update("UPDATE account SET balance = balance - 1 WHERE id = ?", account(number));
@@ -48,7 +52,7 @@ interface SqlWork {
         client.commit();
     }
 
-    /** The program computes what it writes from what it has read. */
+    /** Runs a read-modify-write transaction in which the client computes the new value. */
     static void interactive(SqlClient client, long number) throws SQLException {
         client.begin();
         long balance = client.value("SELECT balance FROM account WHERE id = ?", account(number));

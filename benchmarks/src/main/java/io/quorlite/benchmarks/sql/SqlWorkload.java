@@ -8,10 +8,11 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * A row's work on databases that are warm.
+ * The workload of one SQL table row, run on warmed-up databases.
  *
- * @param embedded whether our members run in this process
- * @param others who does it, too. Plain SQLite always has one client: more of them only wait for each other
+ * @param embedded whether Quorlite's members run in this process
+ * @param others the other systems that run the workload. Plain SQLite always uses one client, because more would only
+ *     wait for each other
  */
 record SqlWorkload(
         String name,
@@ -23,12 +24,12 @@ record SqlWorkload(
         SqlWork work) {
     private static final String IN_PROCESS = ", in the process";
 
-    /** How much slower than plain SQLite a point read in the process may be. */
+    /** The target for embedded point reads: at most this factor slower than plain SQLite. */
     private static final double READ_SLOWER_MAX = 1.3;
 
     private static final Set<Contestant> ALL = Set.of(SQLITE, DQLITE);
 
-    /** All rows, in the order of the table. */
+    /** Returns all workloads, in table order. */
     static List<SqlWorkload> all() {
         List<SqlWorkload> all = new ArrayList<>();
         writes(all, "insert", SqlWork::insert);

@@ -1,4 +1,4 @@
-/** Replicated SQL databases beside plain SQLite and dqlite, in one run. */
+/** Benchmarks that compare Quorlite's replicated SQL databases with plain SQLite and dqlite in one run. */
 @NullMarked
 package io.quorlite.benchmarks.sql;
 

@@ -33,18 +33,15 @@ import org.slf4j.LoggerFactory;
  * Rotates the cluster's CA so that members trust each other throughout:
  *
  * <pre>
- * BELIEVE   the next CA is recorded, and each member trusts both            until all members confirm that
- *           the next CA issues client and admin certificates                for the grace period, in which clients get
- * the new files
- * REISSUE   the next CA issues node certificates too                        until all members have one
+ * BELIEVE   the next CA is recorded; each member trusts both   until all members confirm that
+ *           the next CA issues client and admin certificates   for the grace period, while clients get new files
+ * REISSUE   the next CA issues node certificates too           until all members have one
  * (done)    the old CA is dropped
  * </pre>
  *
  * An undo, from either phase, swaps the two CAs and enters REISSUE. The leader advances the rotation on a background
- * thread. Each
- * step is one transaction, conditional on the records being unchanged since they were read. A member that is down
- * blocks the
- * rotation, because it would not trust the other members afterwards. Thread-safe.
+ * thread. Each step is one transaction, conditional on the records being unchanged since they were read. A member that
+ * is down blocks the rotation, because it would not trust the other members afterwards. Thread-safe.
  */
 public final class AuthorityRotation implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AuthorityRotation.class);

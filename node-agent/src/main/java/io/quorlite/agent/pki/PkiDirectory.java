@@ -33,11 +33,9 @@ import java.util.stream.Stream;
  * </pre>
  *
  * Private keys and {@code kek} are readable only by their owner. Every file is replaced atomically and durably.
- * Replacing a key
- * and its certificate takes three steps: write the key to {@code <name>.key.next}, replace the certificate (the commit
- * point),
- * and rename the key. {@link #credentials} completes or rolls back a replacement that a crash interrupted. Not
- * thread-safe.
+ * Replacing a key and its certificate takes three steps: write the key to {@code <name>.key.next}, replace the
+ * certificate (the commit point), and rename the key. {@link #credentials} completes or rolls back a replacement that a
+ * crash interrupted. Not thread-safe.
  */
 public final class PkiDirectory {
     private static final String AUTHORITIES = "ca.crt";

@@ -20,7 +20,7 @@ class ActivityLogTest {
     Path folder;
 
     @Test
-    void whatCameAfterAStepIsToldAndNoMoreIsKeptThanTheBounds() throws Exception {
+    void returnsEntriesAfterStepAndLimitsRetainedEntries() throws Exception {
         try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve("data")));
                 ActivityLog log = new ActivityLog("n1", store, new CallCounts(), ActivityLog.Certificates.NONE)) {
             store.checkLinearizable().get(30, TimeUnit.SECONDS);

@@ -32,12 +32,12 @@ class ViewTest {
     }
 
     @Test
-    void nothingIsToldWhereNothingHappened() {
+    void reportsNoEventsForUnchangedView() {
         assertThat(told(view(1, 1, N1, N2), view(1, 1, N1, N2))).isEmpty();
     }
 
     @Test
-    void aLeaderThatIsLostIsFollowedByAnother() {
+    void reportsLeaderLossAndElection() {
         View before = view(3, 1, N1, N2, N3);
         View without = view(0, 1, N1, N2, new Seen("n3", true, View.contact(N3, false)));
         View elected = view(2, 2, N1, N2, new Seen("n3", true, Contact.LOST));
@@ -53,7 +53,7 @@ class ViewTest {
     }
 
     @Test
-    void aNewcomerIsNotLostBeforeItWasThere() {
+    void joiningMemberIsNotReportedLostBeforeFirstContact() {
         Seen joining = new Seen("n3", false, View.contact(null, false));
 
         assertThat(told(view(1, 1, N1, N2), view(1, 1, N1, N2, joining))).containsExactly("n3 joined");
@@ -63,7 +63,7 @@ class ViewTest {
     }
 
     @Test
-    void certificatesBackupsDiskAndAlarmsAreTold() {
+    void reportsCertificateBackupDiskAndAlarmChanges() {
         View before = view(1, 1, N1);
         BackupState made =
                 new BackupState(new BackupState.Made("1", "n1", "file", 4096, 12, 1_000, 60_000), null, null);

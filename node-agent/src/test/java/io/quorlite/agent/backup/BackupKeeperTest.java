@@ -17,20 +17,20 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A member that is alone and makes its backups, on a real store. */
+/** Tests scheduled backups of a single-node cluster on a real datastore. */
 @Timeout(180)
 @RealTime
 @Full
 class BackupKeeperTest {
     private static final long LOOK_MILLIS = 50;
-    /** None is deleted while a busy machine still looks at it. */
+    /** High enough that no backup is deleted while the test on a slow machine still inspects it. */
     private static final int KEEP = 1_000;
 
     @TempDir
     Path folder;
 
     @Test
-    void aFailureIsToldUntilThereIsABackupAgain() throws Exception {
+    void reportsFailureUntilNextSuccessfulBackup() throws Exception {
         Path backups = folder.resolve("backups");
         Path file = Files.createFile(folder.resolve("file"));
         try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve("data")));
@@ -65,7 +65,7 @@ class BackupKeeperTest {
     }
 
     private static BackupStatus await(Datastore store, Predicate<BackupStatus> reached) throws InterruptedException {
-        while (true) { // until the test's own limit
+        while (true) { // limited by the test's timeout
             BackupStatus status = BackupStatus.of(store.system(), Instant.now());
             if (reached.test(status)) {
                 return status;

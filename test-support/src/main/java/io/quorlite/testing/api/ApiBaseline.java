@@ -40,7 +40,11 @@ public final class ApiBaseline {
 
     private ApiBaseline() {}
 
-    /** @param jars the release's jars */
+    /**
+     * Writes the baselines.
+     *
+     * @param jars the release's JARs
+     */
     public static void main(String[] jars) throws IOException, ClassNotFoundException {
         ApiBaseline baseline = new ApiBaseline();
         for (String jar : jars) {

@@ -43,7 +43,10 @@ final class RerunPolicy {
         return !inVerdict || isTransient(failures);
     }
 
-    /** Returns whether a request failed before the test reached its verdict. A failed assertion is never transient. */
+    /**
+     * Returns whether a request failed for a transient reason before the test reached its safety check. A failed
+     * assertion is never transient.
+     */
     private static boolean isTransient(List<Throwable> failures) {
         return failures.stream()
                         .allMatch(each -> each instanceof InconclusiveError || !(each instanceof AssertionError))
@@ -54,7 +57,10 @@ final class RerunPolicy {
                                 || TRANSIENT_STATUS.matcher(each.toString()).matches());
     }
 
-    /** Checks the message as well, because Netty's epoll transport does not throw a {@link BindException}. */
+    /**
+     * Returns whether the failure is a port conflict. Checks the message as well, because Netty's epoll transport does
+     * not throw a {@link BindException}.
+     */
     private static boolean isPortInUse(Throwable failure) {
         return failure instanceof BindException
                 || String.valueOf(failure.getMessage()).endsWith("Address already in use");

@@ -1,4 +1,7 @@
-/** A Java agent that makes rare thread interleavings common. {@code .ci/hunt} loads it into test JVMs; the gate does not. */
+/**
+ * A Java agent that makes rare thread interleavings common. {@code .ci/hunt} loads it into test JVMs; the regular build
+ * does not.
+ */
 @NullMarked
 package io.quorlite.testing.jitter;
 

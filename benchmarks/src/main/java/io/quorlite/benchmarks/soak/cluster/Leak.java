@@ -12,7 +12,10 @@ import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 import java.util.zip.ZipEntry;
 
-/** What one node does on purpose, to see that it is found: {@link LeakAgent} is loaded into its JVM. The product knows nothing of it. */
+/**
+ * A resource that one node leaks on purpose, to test that the soak test detects it. {@link LeakAgent} is loaded into
+ * that node's JVM; the product contains no code for this.
+ */
 public enum Leak {
     NONE,
     MEMORY,
@@ -20,13 +23,15 @@ public enum Leak {
     THREADS,
     DISK;
 
-    /** The one that leaks. */
+    /** The 1-based number of the node that leaks. */
     static final int NODE = 2;
 
-    /** How often it loses something in a run, however long that is: enough to be found, and not so much that the node ends. */
+    /**
+     * The number of leaks per run, regardless of its duration: enough to be detected, but not enough to crash the node.
+     */
     private static final double TIMES = 200;
 
-    /** Writes the agent to {@code folder}, and gives the option that loads it. */
+    /** Writes the agent's JAR to {@code folder} and returns the JVM option that loads it. */
     String jvmOption(Path folder, double seconds) throws IOException {
         Path jar = folder.resolve("leak.jar");
         Manifest manifest = new Manifest();

@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** Lives in the JVM of a node that is to leak, and loses something time and again. It stands alone: nothing else is loaded with it. */
+/**
+ * A Java agent that periodically leaks a resource in a node's JVM. It must be self-contained, because its JAR contains
+ * only this class.
+ */
 public final class LeakAgent implements Runnable {
     private static final int BYTES = 1_500_000;
 
@@ -27,7 +30,12 @@ public final class LeakAgent implements Runnable {
         this.directory = directory;
     }
 
-    /** @param argument what is to be lost, how often, and the node's data directory, as in {@code memory:1000:/tmp/n2} */
+    /**
+     * Starts the leaking thread.
+     *
+     * @param argument the resource, the interval in milliseconds and the node's data directory, as in
+     *     {@code memory:1000:/tmp/n2}
+     */
     public static void premain(String argument) {
         String[] parts = argument.split(":", 3);
         daemon(new LeakAgent(parts[0], Long.parseLong(parts[1]), Path.of(parts[2])));
@@ -46,7 +54,7 @@ public final class LeakAgent implements Runnable {
             try {
                 lose();
             } catch (IOException e) {
-                continue; // the directory is not there yet
+                continue; // the directory does not exist yet
             }
         }
     }

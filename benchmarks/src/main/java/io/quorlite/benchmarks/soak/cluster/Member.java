@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** A host with a data directory and an address, on which the agent's commands are typed. One thread at a time gives commands; anyone may look. */
+/**
+ * A simulated host with a data directory and an address, on which {@code node-agent} commands run. Only one thread at a
+ * time may run commands; any thread may query the state.
+ */
 public final class Member {
     private static final long COMMAND_SECONDS_MAX = 300;
     private static final long END_SECONDS_MAX = 30;
@@ -21,7 +24,11 @@ public final class Member {
     private final String address;
     private final String jvmOptions;
 
-    /** @param jvmOptions of its node, beside those of this process's environment */
+    /**
+     * Creates a host.
+     *
+     * @param jvmOptions the node's JVM options, added to those in this process's environment
+     */
     Member(Path launcher, Path folder, String name, String address, String jvmOptions) {
         this.launcher = launcher;
         this.folder = folder;
@@ -55,20 +62,20 @@ public final class Member {
         run("stop");
     }
 
-    /** Returns once it serves and the cluster can lose a node again. */
+    /** Starts the node and waits until the cluster can tolerate a node failure again. */
     public void start() throws IOException, InterruptedException {
         run("start");
         run("status", "--wait", "ha", "--timeout", "120s");
     }
 
-    /** {@code kill -9}; returns when the process is gone. */
+    /** Sends SIGKILL and waits for the process to exit. */
     public void kill() throws InterruptedException {
         Optional<ProcessHandle> running = process();
         running.ifPresent(ProcessHandle::destroyForcibly);
         awaitEnd(running);
     }
 
-    /** The end of a run: in order, and by force if that takes long. */
+    /** Stops the node gracefully at the end of a run, and kills it if that takes more than 30 seconds. */
     void end() throws InterruptedException {
         Optional<ProcessHandle> running = process();
         running.ifPresent(ProcessHandle::destroy);
@@ -88,7 +95,7 @@ public final class Member {
         return true;
     }
 
-    /** The running node. */
+    /** Returns the node's process, or empty if it is not running. */
     public Optional<ProcessHandle> process() {
         try {
             String pid = Files.readString(directory().resolve("run/pid")).strip();
@@ -102,18 +109,21 @@ public final class Member {
         }
     }
 
-    /** The number that a killed node left behind may be another process's by now. */
+    /**
+     * Returns whether the process is this node, because the PID that a killed node left behind may have been reused.
+     */
     private boolean isNode(ProcessHandle process) {
         return process.info().commandLine().orElse("").contains(directory().toString());
     }
 
-    /** What a command printed. */
+    /** Runs a {@code node-agent} command on this host's data directory and returns its output. */
     public String run(String... arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(launcher.toString()));
         command.addAll(List.of(arguments));
         command.addAll(List.of("--data-dir", directory().toString()));
         Path output =
-                folder.resolve(name + "-command.txt"); // a file: the node that a command starts must not hold a pipe
+                // a file, because a node started by the command would keep a pipe open
+                folder.resolve(name + "-command.txt");
         ProcessBuilder builder = new ProcessBuilder(command)
                 .redirectInput(new File("/dev/null"))
                 .redirectErrorStream(true)

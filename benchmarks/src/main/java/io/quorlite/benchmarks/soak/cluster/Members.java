@@ -11,8 +11,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 
 /**
- * Three nodes with the defaults: mutual TLS, the usual ports on loopback addresses of their own, which are drawn by lot so that several
- * clusters get on. All that runs is ended at the end, and what it wrote is removed.
+ * Three nodes with default settings: mutual TLS and the standard ports. Each node has its own loopback address in a
+ * random subnet, so that several clusters can run at once. Closing stops the nodes and deletes their files.
  */
 public final class Members implements AutoCloseable {
     public static final int SIZE = 3;
@@ -21,14 +21,17 @@ public final class Members implements AutoCloseable {
     private final List<Member> members = new ArrayList<>();
 
     /**
-     * @param leak what the second node does on purpose; {@link Leak#NONE} as a rule
-     * @param seconds how long they are to live, about
+     * Prepares the nodes without starting them.
+     *
+     * @param leak the resource that the second node leaks on purpose; normally {@link Leak#NONE}
+     * @param seconds the approximate duration of the run
      */
     public Members(Path launcher, Path folder, Leak leak, double seconds) throws IOException {
         this.folder = Files.createDirectories(folder).toAbsolutePath();
         ThreadLocalRandom random = ThreadLocalRandom.current();
         String network = "127." + random.nextInt(210, 250) + "." + random.nextInt(250) + ".";
-        // Collections are logged to a file for each process: what is in use after one is not to be had from outside.
+        // Log each process's garbage collections to a file, because the heap size after a collection is not otherwise
+        // visible from outside.
         String log = "-Xlog:gc:file=" + this.folder + "/gc-%p.log::filecount=0";
         for (int i = 1; i <= SIZE; i++) {
             String options =
@@ -45,7 +48,7 @@ public final class Members implements AutoCloseable {
         return folder;
     }
 
-    /** From nothing to a cluster that can lose a node. */
+    /** Initializes the first node, joins the others, and waits until the cluster can tolerate a node failure. */
     public void form() throws IOException, InterruptedException {
         members.get(0).init();
         for (Member newcomer : members.subList(1, SIZE)) {
@@ -54,7 +57,7 @@ public final class Members implements AutoCloseable {
         members.get(0).run("status", "--wait", "ha", "--timeout", "120s");
     }
 
-    /** Puts the nodes' logs beside the other results. */
+    /** Copies the nodes' logs to the results directory. */
     public void copyLogs(Path results) throws IOException {
         Files.createDirectories(results);
         for (Member member : members) {
@@ -65,7 +68,7 @@ public final class Members implements AutoCloseable {
         }
     }
 
-    /** Ends all nodes and keeps what they wrote. */
+    /** Stops all nodes without deleting their files. */
     public void end() throws InterruptedException {
         for (Member member : members) {
             member.end();

@@ -1,4 +1,4 @@
-/** Three nodes as their user makes, stops and starts them. */
+/** The soak test's three-node cluster, controlled through the same CLI commands that an operator uses. */
 @NullMarked
 package io.quorlite.benchmarks.soak.cluster;
 

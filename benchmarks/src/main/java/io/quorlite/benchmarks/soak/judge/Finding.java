@@ -4,9 +4,9 @@ import io.quorlite.benchmarks.soak.samples.Quantity;
 import java.util.Optional;
 
 /**
- * What is to be said of a quantity of a node.
+ * The leak check's result for one quantity on one node.
  *
- * @param rise empty where the run was too short for it
- * @param rises whether it goes on rising, which fails the run
+ * @param rise the measured trend; empty if the run was too short
+ * @param rises whether the quantity keeps growing, which fails the run
  */
 public record Finding(String node, Quantity quantity, Optional<Rise> rise, boolean rises) {}

@@ -8,27 +8,33 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.DoublePredicate;
 
-/** Finds what goes on rising. Pure. */
+/** Finds the quantities in a soak recording that keep growing. Pure. */
 public final class Judge {
-    /** The rule for people. */
+    /** The pass criterion, as shown in the command's help. */
     public static final String RULE =
             "A run fails when something rises from the first third of the judged time to the second and again to the last, each time by more"
                     + " than its allowance and its own noise; the first third of a process's life is not judged, one of less than 20 minutes"
                     + " may take more, and latency must also rise in proportion to what syncs and hand-overs between threads took on the"
                     + " machine at the time.";
 
-    /** The share of a life, or of the run, that is a start and not judged. */
+    /** The initial fraction of a process's lifetime, or of the run, that counts as warm-up and is not evaluated. */
     private static final double START = 1 / 3.0;
 
-    /** The JVM compiles, and the store fills what it keeps in memory: so long a process may take more than later on. */
+    /**
+     * A process with a shorter lifetime than this gets a larger allowance, because JIT compilation and cache filling
+     * still make it grow.
+     */
     private static final double YOUNG_SECONDS = 1200;
 
     private static final double YOUNG = 5;
 
-    /** Around the end and the start of another node latency is that of an election and of a machine that starts a JVM. */
+    /**
+     * How long latency samples are ignored after any node's restart, because they reflect the election and the JVM
+     * startup.
+     */
     private static final double RESTLESS_SECONDS = 20;
 
-    /** How much more latency may be, as a multiple of the control, from one third to the next. */
+    /** The allowed relative growth, from one third to the next, of the ratio of latency to the control measurement. */
     private static final double PROPORTION = 0.1;
 
     private final Recording recording;
@@ -41,7 +47,7 @@ public final class Judge {
         this.end = seconds.length == 0 ? 0 : seconds[seconds.length - 1];
     }
 
-    /** Of each quantity that is judged, for each node. */
+    /** Returns a finding for each evaluated quantity on each node. */
     public static List<Finding> findings(Recording recording) {
         Judge judge = new Judge(recording);
         List<Finding> findings = new ArrayList<>();
@@ -103,7 +109,7 @@ public final class Judge {
         return longest.orLonger(new Life(born, end));
     }
 
-    /** From when to when a process lived. */
+    /** The lifetime of a process, in seconds since the start of the run. */
     private record Life(double from, double to) {
         Life orLonger(Life other) {
             return other.to - other.from > to - from ? other : this;

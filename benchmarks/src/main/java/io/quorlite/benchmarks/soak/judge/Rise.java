@@ -6,28 +6,40 @@ import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
 /**
- * How a series moved, told from its level in each third of its time. A leak rises from the first third to the second and again to the last; a
- * step does only one of both, and what comes to rest does the second no more.
+ * The trend of a series, given by its level in each third of its time span. A leak grows from the first third to the
+ * second and again to the last. A single step grows only once, and a series that levels off does not grow the second
+ * time.
  *
- * @param noise how far the levels of short windows are off the trend, as a standard deviation
- * @param hours that were looked at
+ * @param noise the standard deviation of short windows' levels from the trend
+ * @param hours the time span evaluated
  */
 public record Rise(double first, double middle, double last, double noise, double hours) {
-    /** An odd number in each third: its median is one of them, and on one side of a step. */
+    /**
+     * The number of windows. Each third has an odd number of them, so that its median is an actual window's level and
+     * lies on one side of a step.
+     */
     private static final int WINDOWS = 15;
 
     private static final int SAMPLES_MIN = 2 * WINDOWS;
 
-    /** Of a third that rises and falls with compactions, this share is near to what they leave. */
+    /**
+     * The quantile that approximates the level after a compaction, for a series that rises and falls with compactions.
+     */
     private static final double FLOOR = 0.1;
 
-    /** From a normal distribution's median deviation to its standard deviation, and from differences to values. */
+    /**
+     * Converts the median absolute deviation of consecutive differences to the standard deviation of normally
+     * distributed values.
+     */
     private static final double DEVIATION = 1.4826 / Math.sqrt(2);
 
-    /** How often the noise a rise must be to count. */
+    /** The multiple of the noise that a rise must exceed to count. */
     private static final double CERTAIN = 3;
 
-    /** What moves around a level: each third is the median of its windows' medians. Empty where there are too few values. */
+    /**
+     * Returns the trend of a series that fluctuates around a level: each third is the median of its windows' medians.
+     * Empty if there are too few values.
+     */
     static Optional<Rise> ofLevels(Series series) {
         if (series.size() < SAMPLES_MIN) {
             return Optional.empty();
@@ -40,7 +52,10 @@ public record Rise(double first, double middle, double last, double noise, doubl
         return of(thirds, noise(windows), series.hours());
     }
 
-    /** What is cut back time and again, as files are by compactions: each third is what it is cut back to. */
+    /**
+     * Returns the trend of a sawtooth series, such as a file size between compactions: each third is represented by its
+     * low points. Empty if there are too few values.
+     */
     static Optional<Rise> ofFloors(Series series) {
         return series.size() < SAMPLES_MIN ? Optional.empty() : of(series.split(3, FLOOR), 0, series.hours());
     }
@@ -61,7 +76,11 @@ public record Rise(double first, double middle, double last, double noise, doubl
         return DEVIATION * Series.quantile(off, 0.5);
     }
 
-    /** @param allowance how much more it may be from one third to the next */
+    /**
+     * Returns whether the series grows in both steps by more than the allowance and the noise.
+     *
+     * @param allowance the permitted growth from one third to the next
+     */
     public boolean goesOn(double allowance) {
         double limit = Math.max(allowance, CERTAIN * noise);
         return middle - first > limit && last - middle > limit;

@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.function.DoublePredicate;
 import java.util.stream.IntStream;
 
-/** Values over time, without those that are not there. */
+/** A time series with missing values removed. */
 final class Series {
     private final double[] seconds;
     private final double[] values;
@@ -14,7 +14,11 @@ final class Series {
         this.values = values;
     }
 
-    /** @param values at {@code seconds}, which ascend; those that are not there are NaN */
+    /**
+     * Creates a series from the values whose times match {@code when}.
+     *
+     * @param values the values at the ascending times {@code seconds}; NaN if missing
+     */
     static Series of(double[] seconds, double[] values, DoublePredicate when) {
         int[] there = IntStream.range(0, values.length)
                 .filter(i -> Double.isFinite(values[i]) && when.test(seconds[i]))
@@ -32,7 +36,10 @@ final class Series {
         return values.length == 0 ? 0 : (seconds[seconds.length - 1] - seconds[0]) / 3600;
     }
 
-    /** Of each of so many spans of equal length the value that this share of them is below; NaN for a span without any. */
+    /**
+     * Splits the series into equal time spans and returns the {@code share} quantile of each; NaN for a span without
+     * values.
+     */
     double[] split(int spans, double share) {
         double from = seconds[0];
         double length = seconds[seconds.length - 1] - from;
@@ -46,7 +53,10 @@ final class Series {
                 .toArray();
     }
 
-    /** One of the values that are there, nothing between two of them: a step has no middle. NaN for none. */
+    /**
+     * Returns a quantile of the finite values, or NaN if there are none. Does not interpolate, so that a step yields no
+     * intermediate level.
+     */
     static double quantile(double[] values, double share) {
         double[] sorted =
                 Arrays.stream(values).filter(Double::isFinite).sorted().toArray();

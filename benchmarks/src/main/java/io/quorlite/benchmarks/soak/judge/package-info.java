@@ -1,4 +1,4 @@
-/** Whether a series of samples goes on rising. Pure. */
+/** Leak detection: decides whether a series of samples keeps growing. Pure. */
 @NullMarked
 package io.quorlite.benchmarks.soak.judge;
 

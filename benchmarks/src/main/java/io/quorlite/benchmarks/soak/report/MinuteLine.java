@@ -9,15 +9,17 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The last minute of a run in a line, for people. */
+/** Formats the one-line status for the last minute of a soak run. */
 public final class MinuteLine {
     private static final double MINUTE = 60;
 
     private MinuteLine() {}
 
     /**
-     * @param perSecond requests that were answered
-     * @param news what was done to the nodes
+     * Returns the status line.
+     *
+     * @param perSecond the rate of successful requests
+     * @param news the restarts and kills during that minute
      */
     public static String of(Recording recording, double seconds, double perSecond, List<String> news) {
         List<Sample> minute = recording.samples().stream()
@@ -45,7 +47,7 @@ public final class MinuteLine {
                 + node.getOrDefault(Quantity.OTHER, 0.0);
     }
 
-    /** Of all nodes and samples the middle one. */
+    /** Formats the p50 and p99 latencies, each as the median over all nodes and samples. */
     private static String latency(List<Sample> minute, Quantity p50, Quantity p99) {
         return String.format(Locale.ROOT, "%.1f/%.1f", middle(minute, p50), middle(minute, p99));
     }
@@ -64,7 +66,7 @@ public final class MinuteLine {
         @Nullable Double value(Map<Quantity, Double> node);
     }
 
-    /** As it was last. */
+    /** Formats each node's value in the latest sample. */
     private static String each(List<Sample> minute, OfNode value) {
         if (minute.isEmpty()) {
             return "–";

@@ -17,14 +17,17 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A run with all its samples in columns, for programs, and to be judged again. What was not to be had is null. */
+/**
+ * The JSON form of a soak run, with all samples in columns, from which the run can be evaluated again. Missing values
+ * are null.
+ */
 public final class SoakJson {
     private static final Gson GSON = new GsonBuilder().serializeNulls().create();
     private static final double DIGITS = 1e3;
 
     private SoakJson() {}
 
-    /** What a run did, beside its samples. */
+    /** A run's environment, totals and first wrong response, if any. */
     public record Facts(
             Circumstances circumstances,
             long answered,
@@ -33,7 +36,7 @@ public final class SoakJson {
             int backups,
             @Nullable String wrong) {}
 
-    /** A run as it is read back. */
+    /** A complete run: its totals and its samples. */
     public record Run(Facts facts, Recording recording) {}
 
     private record Columns(
@@ -84,7 +87,11 @@ public final class SoakJson {
         return column;
     }
 
-    /** @throws JsonParseException if it is none that {@link #of} wrote */
+    /**
+     * Parses a run.
+     *
+     * @throws JsonParseException if the text was not written by {@link #of}
+     */
     public static Run read(String json) {
         Columns columns = GSON.fromJson(json, Columns.class);
         if (columns == null

@@ -8,7 +8,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 
-/** What the nodes took over the time of a run as one SVG of small panels, for light and dark pages. Not thread-safe. */
+/**
+ * Plots the nodes' resource use and latency over a run as one SVG with small panels, for light and dark themes. Not
+ * thread-safe.
+ */
 public final class SoakPlot {
     private static final int COLUMNS = 2;
     private static final int WIDTH = 400;
@@ -19,7 +22,10 @@ public final class SoakPlot {
     private static final int HEAD = 34;
     private static final int POINTS = 150;
 
-    /** Latencies above those of this share of the time are cut off: the minutes of restarts would leave nothing to see of the hours. */
+    /**
+     * The quantile at which latency plots are clipped, because spikes during restarts would flatten the rest of the
+     * run.
+     */
     private static final double SHOWN = 0.9;
 
     private static final List<Quantity> PANELS = List.of(
@@ -143,7 +149,7 @@ public final class SoakPlot {
         add("<path class=\"%s\" d=\"%s\"/>", colour, path);
     }
 
-    /** The median of each of so many spans of time. */
+    /** Downsamples the values to the median of each of at most {@code POINTS} time spans. */
     private double[] thinned(double[] values) {
         List<List<Double>> spans = new ArrayList<>();
         int points = Math.min(POINTS, Math.max(1, values.length));
@@ -161,7 +167,7 @@ public final class SoakPlot {
                 .toArray();
     }
 
-    /** The next number with one digit, or one and a half. */
+    /** Rounds up to a round number for the axis, such as 1, 1.5, 2 or 3 times a power of ten. */
     private static double round(double highest) {
         double unit = Math.pow(10, Math.floor(Math.log10(Math.max(1e-3, highest))));
         for (double steps : new double[] {1, 1.5, 2, 3, 4, 5, 6, 8}) {

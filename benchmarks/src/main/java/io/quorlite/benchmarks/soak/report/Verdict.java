@@ -5,16 +5,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What became of a run.
+ * The overall result of a soak run.
  *
- * @param wrong the answer that ended it; null where all were right
+ * @param wrong a description of the wrong response that ended the run; null if all were correct
  */
 public record Verdict(@Nullable String wrong, List<Finding> findings) {
     public boolean passed() {
         return wrong == null && isJudged() && findings.stream().noneMatch(Finding::rises);
     }
 
-    /** Whether it was long enough for any of it. */
+    /** Returns whether the run was long enough to evaluate at least one quantity. */
     boolean isJudged() {
         return findings.stream().anyMatch(finding -> finding.rise().isPresent());
     }

@@ -6,11 +6,15 @@ import io.quorlite.benchmarks.soak.samples.Quantity;
 import java.util.List;
 import java.util.Locale;
 
-/** The numbers behind a verdict as a Markdown table: of each node the last median and how it moved in an hour. */
+/** Formats the numbers behind a verdict as a Markdown table: each node's final level and its change per hour. */
 public final class VerdictTable {
     private VerdictTable() {}
 
-    /** @param nodes their names */
+    /**
+     * Returns the table, followed by the verdict.
+     *
+     * @param nodes the nodes' names
+     */
     public static String of(Verdict verdict, List<String> nodes) {
         StringBuilder table = new StringBuilder("| | " + String.join(" | ", nodes) + " |\n| --- |");
         nodes.forEach(node -> table.append(" ---: |"));

@@ -1,4 +1,4 @@
-/** What became of a run: lines for a terminal, JSON, and a plot. */
+/** Renders the result of a soak run as terminal output, JSON and a plot. */
 @NullMarked
 package io.quorlite.benchmarks.soak.report;
 

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** How large the parts of a node's data directory are. */
+/** Measures the sizes of the parts of a node's data directory. */
 final class DataDirectory {
     private static final Map<String, Quantity> PARTS = Map.of(
             "db", Quantity.DATABASE,
@@ -26,7 +26,7 @@ final class DataDirectory {
                 values.merge(PARTS.getOrDefault(part, Quantity.OTHER), size(file), Double::sum);
             });
         } catch (IOException | UncheckedIOException e) {
-            return; // files come and go: the next look sees them
+            return; // a file was deleted during the walk; the next sample measures again
         }
     }
 

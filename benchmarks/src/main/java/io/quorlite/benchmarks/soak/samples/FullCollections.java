@@ -11,8 +11,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Has each node's JVM collect all garbage every so often, one after the other: its heap then shows what is in use, and not how long ago it was
- * collected by itself, which may be hours. Needs {@code jcmd}, which a JDK has.
+ * Periodically forces a full garbage collection in each node's JVM, one node at a time. Heap samples then show the live
+ * size, and not garbage that may be hours old. Needs the JDK's {@code jcmd}.
  */
 public final class FullCollections implements AutoCloseable {
     private static final long SECONDS_MAX = 60;
@@ -25,7 +25,8 @@ public final class FullCollections implements AutoCloseable {
         this.members = members;
         if (Files.isExecutable(jcmd)) {
             timer.scheduleWithFixedDelay(
-                    this::collect, seconds / 2, seconds, TimeUnit.SECONDS); // between two compactions
+                    // offset so that it runs between two compactions
+                    this::collect, seconds / 2, seconds, TimeUnit.SECONDS);
         }
     }
 
@@ -37,7 +38,7 @@ public final class FullCollections implements AutoCloseable {
                     collect(node.get().pid());
                 }
             } catch (IOException e) {
-                continue; // one sample less
+                continue; // only costs one heap sample
             } catch (InterruptedException e) {
                 return; // the run is over
             }

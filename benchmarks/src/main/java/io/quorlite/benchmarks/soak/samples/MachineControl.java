@@ -15,8 +15,8 @@ import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 
 /**
- * What the machine makes everybody wait for at the time: some times a second two syncs of a small file, and a few hand-overs between two
- * threads. Latencies that rise with it are not the store's. Thread-safe.
+ * The control measurement of the machine's own latency: four times a second it times two syncs of a small file and five
+ * handoffs between two threads. A latency that rises with the control is not caused by the store. Thread-safe.
  */
 final class MachineControl implements AutoCloseable {
     private static final long PERIOD_MILLIS = 250;
@@ -32,7 +32,11 @@ final class MachineControl implements AutoCloseable {
     private final Recorder all = new Recorder(HIGHEST_MICROS, 2);
     private final Recorder syncs = new Recorder(HIGHEST_MICROS, 2);
 
-    /** @param path of a file on the disk that the nodes use */
+    /**
+     * Starts the measurement.
+     *
+     * @param path a scratch file on the disk that the nodes use
+     */
     MachineControl(Path path) throws IOException {
         this.file = FileChannel.open(
                 path, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE);
@@ -60,7 +64,7 @@ final class MachineControl implements AutoCloseable {
         }
     }
 
-    /** Adds the medians since this was last asked. */
+    /** Adds the medians since the previous call to {@code machine}. */
     void read(Map<Quantity, Double> machine) {
         Map.of(Quantity.CONTROL, all, Quantity.SYNCS, syncs).forEach((quantity, recorder) -> {
             Histogram micros = recorder.getIntervalHistogram();

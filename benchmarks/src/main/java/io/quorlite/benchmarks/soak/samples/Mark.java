@@ -1,11 +1,11 @@
 package io.quorlite.benchmarks.soak.samples;
 
 /**
- * A node's process was ended and started again.
+ * A restart of a node's process.
  *
- * @param node from 0 on
- * @param from when it was stopped, in seconds since the run began
- * @param to when it served again
- * @param killed by {@code kill -9}
+ * @param node the node's 0-based index
+ * @param from the time of the stop, in seconds since the start of the run
+ * @param to the time at which the node served again
+ * @param killed whether the node was stopped with {@code kill -9}
  */
 public record Mark(int node, double from, double to, boolean killed) {}

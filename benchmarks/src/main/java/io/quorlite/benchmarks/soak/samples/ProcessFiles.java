@@ -9,14 +9,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** What the system and the JVM's log of collections say of a process. */
+/** Reads a process's resource use from {@code /proc} and from its GC log. */
 final class ProcessFiles {
     private static final Pattern FULL_COLLECTION = Pattern.compile("Pause Full .*->(\\d+)M\\(");
     private static final double MEGABYTE_IN_KILOBYTES = 1000 / 1.024;
 
     private ProcessFiles() {}
 
-    /** Adds what is to be had; a process that ends meanwhile has no more. */
+    /** Adds the available measurements to {@code values}. Stops early if the process has exited. */
     static void read(long pid, Path gcLog, Map<Quantity, Double> values) {
         Path process = Path.of("/proc/" + pid);
         try (Stream<Path> descriptors = Files.list(process.resolve("fd"))) {

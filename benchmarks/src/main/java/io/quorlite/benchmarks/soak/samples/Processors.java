@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Who used the processors since the last look, in percent of one. Not thread-safe. */
+/** Measures CPU use since the previous sample, in percent of one core. Not thread-safe. */
 final class Processors {
     private static final double NANOS_PER_TICK = 1e7;
     private static final Pattern WAITING = Pattern.compile("some .*total=(\\d+)");
@@ -22,7 +22,10 @@ final class Processors {
     private double busyTicks = busyTicks();
     private double waitingMicros = waitingMicros();
 
-    /** Adds each node's share to its values, and to the machine's what others used and how long somebody waited. */
+    /**
+     * Adds each node's CPU use to its values, and adds other processes' CPU use and the CPU pressure to the machine's
+     * values.
+     */
     void read(
             List<Optional<ProcessHandle>> processes, List<Map<Quantity, Double>> nodes, Map<Quantity, Double> machine) {
         long now = System.nanoTime();
@@ -50,7 +53,7 @@ final class Processors {
         return before == null || before.compareTo(total) > 0 ? Duration.ZERO : total.minus(before);
     }
 
-    /** All but idle and waiting for the disk, of all processors. */
+    /** Returns the total ticks of all CPUs, excluding idle and I/O wait. */
     private static double busyTicks() {
         String[] fields = read("/proc/stat").lines().findFirst().orElse("").split(" +");
         double[] ticks = Arrays.stream(fields)
@@ -61,7 +64,7 @@ final class Processors {
         return ticks.length < 8 ? Double.NaN : ticks[0] + ticks[1] + ticks[2] + ticks[5] + ticks[6] + ticks[7];
     }
 
-    /** The system's pressure file; NaN where it has none. */
+    /** Returns the total stall time from {@code /proc/pressure/cpu}, or NaN if the kernel does not provide it. */
     private static double waitingMicros() {
         Matcher some = WAITING.matcher(read("/proc/pressure/cpu"));
         return some.find() ? Double.parseDouble(some.group(1)) : Double.NaN;

@@ -1,6 +1,6 @@
 package io.quorlite.benchmarks.soak.samples;
 
-/** What is measured: of each node, or of the machine. */
+/** A quantity that the soak test measures on each node or on the machine. */
 public enum Quantity {
     RESIDENT("resident memory", "MB", Span.LIFE, 4, 0.02),
     ANONYMOUS("anonymous memory", "MB", Span.LIFE, 4, 0.02),
@@ -17,24 +17,30 @@ public enum Quantity {
     READ_P50("reads, p50", "ms", Span.LATENCY, 0.5, 0.1),
     READ_P99("reads, p99", "ms", Span.LATENCY, 3, 0.2),
     CPU("processor", "%", Span.NONE, 0, 0),
-    /** How long a thread that could run waits until it does, in the mean. */
+    /** The mean time that a runnable thread waits for a CPU. */
     WAIT("wait for the processor, each time", "ms", Span.NONE, 0, 0),
 
-    /** Of the machine: what two syncs and some hand-overs between threads take, which is what a write waits for anyway. */
+    /**
+     * The machine's control latency: the time for two syncs and some thread handoffs, which any write also has to wait
+     * for.
+     */
     CONTROL("control: syncs and hand-overs", "ms", Span.NONE, 0, 0),
     SYNCS("two syncs", "ms", Span.NONE, 0, 0),
     OTHERS_CPU("processor, other processes", "%", Span.NONE, 0, 0),
     CPU_WAITING("somebody waits for the processor", "%", Span.NONE, 0, 0);
 
-    /** Which samples are judged. */
+    /** The time span over which a quantity is checked for growth. */
     public enum Span {
-        /** The longest life of a node's process. */
+        /** The longest lifetime of the node's processes. */
         LIFE,
-        /** The same, without what is near to another node's end or start, and beside what the machine did. */
+        /**
+         * The longest process lifetime, excluding times around any node's restart; also compared with the control
+         * latency.
+         */
         LATENCY,
-        /** All of the run: files outlive processes. */
+        /** The whole run, because files outlive processes. */
         RUN,
-        /** None: it is there to be looked at. */
+        /** Not checked; recorded only for information. */
         NONE
     }
 
@@ -64,7 +70,10 @@ public enum Quantity {
         return span;
     }
 
-    /** How much more it may be from one third of the judged time to the next: the unit of small series, a share of large ones. */
+    /**
+     * Returns the permitted growth from one third of the evaluated time to the next: a fixed amount or a fraction of
+     * {@code level}, whichever is larger.
+     */
     public double allowance(double level) {
         return Math.max(allowance, share * level);
     }

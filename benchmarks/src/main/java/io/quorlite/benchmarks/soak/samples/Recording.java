@@ -3,9 +3,9 @@ package io.quorlite.benchmarks.soak.samples;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 
-/** All that was measured in a run. */
+/** All samples and restarts of a soak run. */
 public record Recording(List<String> nodes, List<Sample> samples, List<Mark> marks) {
-    /** A quantity of a node over time; NaN where there is none. */
+    /** Returns a node's values of a quantity over time, with NaN for missing samples. */
     public double[] ofNode(int node, Quantity quantity) {
         return column(sample -> sample.nodes().get(node).getOrDefault(quantity, Double.NaN));
     }

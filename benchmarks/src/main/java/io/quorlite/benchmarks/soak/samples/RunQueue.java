@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** How long the threads of a process wait for a processor, as the system counts it (proc(5), schedstat). Not thread-safe. */
+/** Measures how long a process's threads wait for a CPU, from {@code schedstat} in {@code /proc}. Not thread-safe. */
 final class RunQueue {
     private final Path tasks;
     private Map<Path, Waits> before = new HashMap<>();
@@ -19,7 +19,7 @@ final class RunQueue {
 
     private record Waits(double nanos, double times) {}
 
-    /** Adds the mean wait since this was last asked. */
+    /** Adds the mean wait since the previous call to {@code values}. */
     void read(Map<Quantity, Double> values) {
         Map<Path, Waits> now = new HashMap<>();
         try (Stream<Path> threads = Files.list(tasks)) {
@@ -42,7 +42,7 @@ final class RunQueue {
         }
     }
 
-    /** Zero for a thread that has ended meanwhile. */
+    /** Reads a thread's wait counters. Returns zeros if the thread has exited. */
     private static Waits waits(Path thread) {
         try {
             List<String> fields = List.of(

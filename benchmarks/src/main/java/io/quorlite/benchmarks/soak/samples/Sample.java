@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One look at everything.
+ * One sample of all nodes and the machine.
  *
- * @param seconds since the run began
- * @param nodes of each node what was to be had: nothing of one that does not run
+ * @param seconds the time since the start of the run
+ * @param nodes each node's available values; a node that is not running has no process values
  */
 public record Sample(double seconds, List<Map<Quantity, Double>> nodes, Map<Quantity, Double> machine) {}

@@ -16,7 +16,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 
-/** Looks at all nodes and at the machine every few seconds, and keeps what it saw. Thread-safe. */
+/** Samples all nodes and the machine every few seconds and records the results. Thread-safe. */
 public final class Sampler implements AutoCloseable {
     private final Members members;
     private final List<Api> apis;
@@ -24,12 +24,16 @@ public final class Sampler implements AutoCloseable {
     private final long startNanos;
     private final MachineControl control;
     private final Processors processors = new Processors();
-    private final Map<Long, RunQueue> queues = new HashMap<>(); // by process
+    private final Map<Long, RunQueue> queues = new HashMap<>(); // by PID
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private final List<Sample> samples = new ArrayList<>(); // guarded by this, as are the marks
     private final List<Mark> marks = new ArrayList<>();
 
-    /** @param apis of the members, in their order */
+    /**
+     * Starts sampling.
+     *
+     * @param apis the members' clients, in member order
+     */
     public Sampler(Members members, List<Api> apis, Alarm alarm, long startNanos, double seconds) throws IOException {
         this.members = members;
         this.apis = apis;
@@ -44,7 +48,7 @@ public final class Sampler implements AutoCloseable {
         try {
             take();
         } catch (RuntimeException e) {
-            alarm.raise("no more samples: " + e); // else the timer would stand still, and nobody would know
+            alarm.raise("no more samples: " + e); // an uncaught exception would silently stop the timer
         }
     }
 
@@ -80,7 +84,7 @@ public final class Sampler implements AutoCloseable {
         }
     }
 
-    /** Since the run began. */
+    /** Returns the seconds since the start of the run. */
     public double seconds() {
         return (System.nanoTime() - startNanos) / 1e9;
     }

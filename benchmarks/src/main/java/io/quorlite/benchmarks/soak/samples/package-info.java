@@ -1,4 +1,4 @@
-/** What the nodes take, every few seconds, and what the machine did at the time. */
+/** Samples the nodes' resource use and the machine's load every few seconds. */
 @NullMarked
 package io.quorlite.benchmarks.soak.samples;
 

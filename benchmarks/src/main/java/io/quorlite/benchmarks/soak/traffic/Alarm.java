@@ -5,7 +5,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** The first answer that was wrong, which ends the run, or a wish to end it. Thread-safe. */
+/** The signal that ends a soak run early, because of the first wrong response or a stop request. Thread-safe. */
 public final class Alarm {
     private final CountDownLatch raised = new CountDownLatch(1);
     private final AtomicReference<@Nullable String> wrong = new AtomicReference<>();
@@ -16,12 +16,12 @@ public final class Alarm {
         raised.countDown();
     }
 
-    /** Ends the run as it is. */
+    /** Ends the run without failing it. */
     public void enough() {
         raised.countDown();
     }
 
-    /** Waits for the end; false if it has not come in time. */
+    /** Waits for the run to be ended. Returns false on timeout. */
     public boolean await(long nanos) throws InterruptedException {
         return raised.await(nanos, TimeUnit.NANOSECONDS);
     }
@@ -30,7 +30,7 @@ public final class Alarm {
         return raised.getCount() == 0;
     }
 
-    /** What was wrong; null for nothing. */
+    /** Returns the description of the first failure, or null if there was none. */
     public @Nullable String wrong() {
         return wrong.get();
     }

@@ -3,7 +3,7 @@ package io.quorlite.benchmarks.soak.traffic;
 import io.grpc.Status;
 import java.util.Set;
 
-/** Which refusals a client must expect while members come and go. Any other is a wrong answer. */
+/** Identifies the errors that a client must expect while members restart. Any other error fails the run. */
 final class Answers {
     private static final Set<Status.Code> UNAVAILABLE = Set.of(Status.Code.UNAVAILABLE, Status.Code.DEADLINE_EXCEEDED);
 

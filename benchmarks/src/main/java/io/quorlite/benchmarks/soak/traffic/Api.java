@@ -13,9 +13,9 @@ import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 
-/** One member's etcd API with mutual TLS, and how long its answers took. Nothing is retried. Thread-safe. */
+/** A mutual-TLS client for one member's etcd API that records response latencies. Never retries. Thread-safe. */
 public final class Api implements AutoCloseable {
-    /** Longer than any request waits in a node. */
+    /** The call deadline, which is longer than any timeout inside a node. */
     static final long CALL_SECONDS = 10;
 
     private static final int PORT = 2379;
@@ -34,7 +34,11 @@ public final class Api implements AutoCloseable {
         this.channel = channel;
     }
 
-    /** @param pki where the certificate is that every node keeps for clients */
+    /**
+     * Connects to a member.
+     *
+     * @param pki a node's directory with the CA and the client certificate
+     */
     public static Api of(Member member, Path pki) throws IOException {
         return new Api(
                 member.name(),
@@ -54,7 +58,7 @@ public final class Api implements AutoCloseable {
         return name;
     }
 
-    /** It did not answer: clients turn to the others for a while. */
+    /** Marks the member as unavailable for one second, during which requests go to other members. */
     void away() {
         awayUntilNanos = System.nanoTime() + AWAY_NANOS;
     }
@@ -79,7 +83,7 @@ public final class Api implements AutoCloseable {
         return WatchGrpc.newStub(connected());
     }
 
-    /** A member that is back is asked again at once. */
+    /** Returns the channel with its backoff reset, so that it reconnects immediately to a restarted member. */
     private ManagedChannel connected() {
         channel.resetConnectBackoff();
         return channel;
@@ -89,12 +93,12 @@ public final class Api implements AutoCloseable {
         (write ? writes : reads).recordValue(Math.min(HIGHEST_MICROS, nanos / 1_000));
     }
 
-    /** In microseconds, since this was last asked. */
+    /** Returns the write latencies since the previous call, in microseconds. */
     public Histogram takeWrites() {
         return writes.getIntervalHistogram();
     }
 
-    /** In microseconds, since this was last asked. */
+    /** Returns the read latencies since the previous call, in microseconds. */
     public Histogram takeReads() {
         return reads.getIntervalHistogram();
     }

@@ -3,7 +3,7 @@ package io.quorlite.benchmarks.soak.traffic;
 import com.google.protobuf.ByteString;
 import io.quorlite.etcd.proto.kv.Event;
 
-/** What became of a key in a revision, as a watch tells it. Values are kept as hashes: there are many. */
+/** A change to a key at a revision, as reported by a watch. Only the value's hash is stored, to save memory. */
 record Change(long revision, String key, boolean deletion, int valueHash) {
     static Change of(Event event) {
         boolean deletion = event.getType() == Event.EventType.DELETE;
@@ -14,7 +14,11 @@ record Change(long revision, String key, boolean deletion, int valueHash) {
                 deletion ? 0 : event.getKv().getValue().hashCode());
     }
 
-    /** @param value empty for a deletion */
+    /**
+     * Creates the change that an acknowledged write must cause.
+     *
+     * @param value empty for a deletion
+     */
     static Change acknowledged(long revision, String key, ByteString value) {
         return new Change(revision, key, value.isEmpty(), value.isEmpty() ? 0 : value.hashCode());
     }

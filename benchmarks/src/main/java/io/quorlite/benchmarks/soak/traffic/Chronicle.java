@@ -10,35 +10,46 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * All changes of all keys in their order, put together from watches and held against each of them: a watch must tell every change in its
- * range once, in order, and as the others do; none may be missing in the revisions, and what was acknowledged must be among them.
- * Thread-safe.
+ * The watch checker. Builds the ordered history of all key changes from the watches and checks each watch against it. A
+ * watch must report every change in its range exactly once, in order, and consistently with the other watches.
+ * Revisions must have no gaps, and every acknowledged write must appear. Thread-safe.
  */
 final class Chronicle {
-    /** Hours of traffic with a watch that hears nothing; more is none that goes on. */
+    /**
+     * The maximum backlog of the slowest watch, equal to hours of traffic. A watch that lags further counts as stuck.
+     */
     private static final int CHANGES_MAX = 500_000;
 
-    /** Of changes that every watch has told: an acknowledgement may come later than the event. */
+    /**
+     * The number of recent changes retained by revision, because a write's acknowledgement may arrive after its watch
+     * event.
+     */
     private static final int REMEMBERED = 1 << 14;
 
     private final Alarm alarm;
     private final Consumer<Change> listener;
-    private final Map<Long, Change> changes = new HashMap<>(); // by number, those that not all watches have told yet
-    private long first; // the number of the first of them
-    private long end; // and of the next to come
+    // by sequence number: the changes that some watch has not reported yet
+    private final Map<Long, Change> changes = new HashMap<>();
+    private long first; // the sequence number of the oldest entry in changes
+    private long end; // the sequence number of the next change
     private final Change[] remembered = new Change[REMEMBERED]; // by revision
-    private final Map<Long, Change> acknowledged = new HashMap<>(); // not yet told by any watch
+    // writes that no watch has reported yet, by revision
+    private final Map<Long, Change> acknowledged = new HashMap<>();
     private final List<Reader> readers = new ArrayList<>();
-    private long newest; // the revision up to which it is known
+    private long newest; // the revision up to which the history is known
 
-    /** @param listener hears each change once, in order; must not block */
+    /**
+     * Creates a history that starts after {@code revision}.
+     *
+     * @param listener called once for each change, in order; must not block
+     */
     Chronicle(Alarm alarm, long revision, Consumer<Change> listener) {
         this.alarm = alarm;
         this.newest = revision;
         this.listener = listener;
     }
 
-    /** A write that was acknowledged; with an empty value a deletion. */
+    /** Records an acknowledged write. An empty value means a deletion. */
     synchronized void acknowledged(long revision, String key, ByteString value) {
         Change change = Change.acknowledged(revision, key, value);
         if (revision > newest) {
@@ -54,24 +65,28 @@ final class Chronicle {
         }
     }
 
-    /** @param prefix of the keys it watches; empty for all */
+    /**
+     * Registers a watch.
+     *
+     * @param prefix the prefix of the watched keys; empty for all keys
+     */
     synchronized Reader reader(String name, String prefix) {
         Reader reader = new Reader(name, prefix, end);
         readers.add(reader);
         return reader;
     }
 
-    /** Up to which revision every watch has told everything. */
+    /** Returns the revision up to which every watch has reported all changes. */
     synchronized long toldByAll() {
         return readers.stream().mapToLong(reader -> reader.toldTo).min().orElse(newest);
     }
 
-    /** How many there were. */
+    /** Returns the total number of changes. */
     synchronized long changes() {
         return end;
     }
 
-    /** A watch that has yet to tell of {@code revision}, for a message; empty for none. */
+    /** Describes a watch that has not reached {@code revision}, or returns an empty string if all have. */
     synchronized String behind(long revision) {
         return readers.stream()
                 .filter(reader -> reader.toldTo < revision)
@@ -110,12 +125,12 @@ final class Chronicle {
         }
     }
 
-    /** What one watch tells, over all its streams. */
+    /** The position of one watch in the history, preserved across reconnects. */
     final class Reader {
         private final String name;
         private final String prefix;
-        private final Deque<Change> ahead = new ArrayDeque<>(); // told, and not yet known from a watch on everything
-        private long next; // the number of the first change that it has not passed
+        private final Deque<Change> ahead = new ArrayDeque<>(); // reported here, but not yet by a watch on all keys
+        private long next; // the sequence number of the first change not yet checked for this watch
         private long toldTo;
 
         private Reader(String name, String prefix, long next) {
@@ -133,14 +148,14 @@ final class Chronicle {
             return prefix;
         }
 
-        /** Where its next stream is to begin. */
+        /** Returns the start revision for the watch's next stream. */
         long resumeAt() {
             synchronized (Chronicle.this) {
                 return toldTo + 1;
             }
         }
 
-        /** Whole revisions, in the order in which they came. */
+        /** Checks the events of one watch response, which consist of complete revisions in the order received. */
         void told(List<Change> events) {
             synchronized (Chronicle.this) {
                 for (Change event : events) {
@@ -155,7 +170,7 @@ final class Chronicle {
             }
         }
 
-        /** There was nothing else up to {@code revision}. */
+        /** Records a progress notification: the watch has no further events up to {@code revision}. */
         void progress(long revision) {
             synchronized (Chronicle.this) {
                 if (revision > toldTo) {

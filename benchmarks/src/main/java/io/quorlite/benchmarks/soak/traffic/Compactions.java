@@ -11,8 +11,8 @@ import io.quorlite.etcd.proto.rpc.TxnResponse;
 import java.util.List;
 
 /**
- * Compaction as API servers do it: each keeps a clock in the version of a key; who moves it on compacts up to the revision of the turn before.
- * Not thread-safe.
+ * Compacts as kube-apiserver does. The version of {@code compact_rev_key} serves as a logical clock, and the server
+ * that advances it compacts up to the revision of the previous cycle. Not thread-safe.
  */
 final class Compactions {
     private static final String KEY = "compact_rev_key";
@@ -29,14 +29,15 @@ final class Compactions {
         this.chronicle = chronicle;
     }
 
-    /** Returns how many requests it took. */
+    /** Runs one compaction cycle and returns the number of requests made. */
     int next() {
         turn++;
         TxnResponse answer = moveClock();
         version = answer.getSucceeded()
                 ? version + 1
                 : answer.getResponses(0).getResponseRange().getKvs(0).getVersion();
-        // A member that was stopped meanwhile may be further behind than one turn, and its watches are to go on.
+        // Do not compact past the slowest watch: a restarted member may lag by more than one cycle, and its watches
+        // must be able to resume.
         long revision = Math.min(revisionBefore, chronicle.toldByAll());
         revisionBefore = answer.getHeader().getRevision();
         if (revision <= compacted) {
@@ -48,7 +49,7 @@ final class Compactions {
         return 2;
     }
 
-    /** By the API server whose member answers: there is one beside each. */
+    /** Advances the clock key through the first member that responds, as if each member had its own API server. */
     private TxnResponse moveClock() {
         TxnRequest request = TxnRequest.newBuilder()
                 .addCompare(Compare.newBuilder()

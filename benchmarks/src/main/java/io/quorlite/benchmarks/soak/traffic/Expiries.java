@@ -5,14 +5,18 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Keys that have a lease: none may go before its time or stay long after it, and what is renewed stays. Thread-safe. */
+/**
+ * Checks lease expiry: a leased key must not be deleted before its TTL or survive long after it, and a key whose lease
+ * is kept alive must stay. Thread-safe.
+ */
 final class Expiries implements Consumer<Change> {
-    /** New leaders begin each lease anew, and a busy machine is late. */
+    /** The tolerated delay of an expiry. Each new leader restarts all TTLs, and a busy machine adds delay. */
     private static final long LATE_SECONDS = 180;
 
     private final Alarm alarm;
     private final long lifeSeconds;
-    private final Map<String, Long> granted = new ConcurrentHashMap<>(); // in nanoseconds, of each key that is to go
+    // the lease grant time in nanoseconds, for each key that should expire
+    private final Map<String, Long> granted = new ConcurrentHashMap<>();
 
     Expiries(Alarm alarm, long lifeSeconds) {
         this.alarm = alarm;
@@ -23,7 +27,11 @@ final class Expiries implements Consumer<Change> {
         return lifeSeconds;
     }
 
-    /** @param grantedNanos a moment before its lease was granted */
+    /**
+     * Registers a key that should expire.
+     *
+     * @param grantedNanos a {@code System.nanoTime} value from just before its lease was granted
+     */
     void expect(String key, long grantedNanos) {
         granted.put(key, grantedNanos);
     }

@@ -8,12 +8,15 @@ import io.quorlite.etcd.proto.rpc.TxnResponse;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Kubernetes' events: written once, with a lease that ends them. One lease serves many, as with an API server. Thread-safe. */
+/**
+ * Simulates Kubernetes events, which are written once and expire with a lease. As in kube-apiserver, many events share
+ * one lease. Thread-safe.
+ */
 final class ExpiringEvents {
     static final String PREFIX = "/registry/events/default/";
 
     private static final int BYTES = 700;
-    /** A lease takes events for this share of its life. */
+    /** The fraction of its TTL during which a lease is reused for new events. */
     private static final double TAKING = 0.2;
 
     private record Lease(long id, long grantedNanos) {}

@@ -8,7 +8,10 @@ import io.quorlite.etcd.proto.rpc.LeaseKeepAliveResponse;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A lease that is renewed over one stream for all time; where the stream ends, over another on the next member. Not thread-safe. */
+/**
+ * A lease that is kept alive for the whole run. If its keep-alive stream ends, a new one is opened on the next member.
+ * Not thread-safe.
+ */
 final class KeptLease {
     static final String PREFIX = "/registry/masterleases/";
 
@@ -20,7 +23,7 @@ final class KeptLease {
     private int turn;
     private @Nullable Stream stream;
 
-    /** Grants it, and puts a key on it that must stay. */
+    /** Grants the lease and attaches a key that must never expire. */
     KeptLease(List<Api> apis, int first, Chronicle chronicle, Alarm alarm) {
         this.apis = apis;
         this.turn = first;

@@ -5,9 +5,12 @@ import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** What the requests are, by share: mostly heartbeats and the status of pods; pods come and go, events tell of it. Thread-safe. */
+/**
+ * The soak test's request mix: mostly node heartbeats and pod status updates, plus pod creation and deletion, events,
+ * gets and lists. Thread-safe.
+ */
 final class Mix {
-    /** Of keys that are watched on each member; the first is everything, the last are those where little happens. */
+    /** The key prefixes watched on each member. The first matches all keys; the last ones see few or no changes. */
     static final List<String> WATCHED = List.of(
             "",
             "/registry/pods/",
@@ -20,7 +23,7 @@ final class Mix {
             "/registry/deployments/",
             "/registry/minions/");
 
-    /** The share of writes, in percent. */
+    /** The percentage of requests that are writes. */
     private static final int WRITES = 72;
 
     private static final int PODS = 400;
@@ -40,12 +43,12 @@ final class Mix {
         this.events = new ExpiringEvents(alarm, chronicle, expiries);
     }
 
-    /** One request, or the few of a list in pages; returns how many were answered. */
+    /** Sends one request, or several for a paginated list, and returns the number of successful requests. */
     int request(Api api, long number, long dueNanos) {
         SplittableRandom random = new SplittableRandom(number);
         int kind = random.nextInt(100);
         if (kind >= 98) {
-            return objects.list(api, pods); // many requests: it has no latency of one
+            return objects.list(api, pods); // several requests, so no latency is recorded
         }
         boolean asked = true;
         if (kind < 34) {
@@ -65,21 +68,21 @@ final class Mix {
         return asked ? 1 : 0;
     }
 
-    /** Writes the object that was not written for the longest time, or a new one while there are too few. */
+    /** Updates the least recently used object, or creates a new one while there are fewer than {@code size}. */
     private boolean put(Api api, Population population, int size, AtomicLong made, int bytes) {
         StoredObject object = made.get() < size ? absent(population, made, bytes) : population.take();
         if (object == null) {
-            return false; // all are in somebody's hands
+            return false; // all objects are in use by other requests
         }
         if (object.isCertain()) {
             objects.put(api, population, object);
         } else {
-            objects.get(api, population, object); // what became of it?
+            objects.get(api, population, object); // resolve the unknown outcome of its last write
         }
         return true;
     }
 
-    /** One comes or, when there are enough, one goes. */
+    /** Deletes a pod if there are more than the target number, otherwise creates one. */
     private void replacePod(Api api) {
         StoredObject object = pods.size() > PODS ? pods.take() : null;
         if (object == null) {

@@ -11,8 +11,9 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * What API servers do with objects: each write only if the object is still what it was, each answer held against what was acknowledged.
- * Nobody else writes these keys, so a write that is told of another state is as wrong as a read that is. Thread-safe.
+ * Writes, reads and lists objects as kube-apiserver does, and checks each response against the acknowledged writes.
+ * Every write is a compare-and-swap. No other client writes these keys, so a failed comparison is as much an error as a
+ * wrong read. Thread-safe.
  */
 final class ObjectRequests {
     private static final int PAGE = 100;
@@ -27,7 +28,7 @@ final class ObjectRequests {
         this.chronicle = chronicle;
     }
 
-    /** Creates an object, or writes it anew; {@code object} was taken from the population, or is new. */
+    /** Creates or updates an object. {@code object} must be new or have been taken from the population. */
     void put(Api api, Population population, StoredObject object) {
         long number = writes.incrementAndGet();
         ByteString value = object.value(number);
@@ -82,7 +83,10 @@ final class ObjectRequests {
         }
     }
 
-    /** All objects in pages at one revision. Those that nobody wrote meanwhile must be there as they are. Returns how many pages there were. */
+    /**
+     * Lists all objects in pages at one revision, and checks that those not written in the meantime have their known
+     * revisions. Returns the number of pages.
+     */
     int list(Api api, Population population) {
         Map<String, Long> before = population.known();
         Map<String, Long> listed = new HashMap<>();

@@ -11,7 +11,10 @@ import io.quorlite.etcd.proto.rpc.WatchResponse;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A watch on one member that stays open for all time: where its stream ends, as with a restart, the next goes on from there. Thread-safe. */
+/**
+ * A watch on one member that lasts for the whole run. If its stream ends, for example at a restart, a new stream
+ * resumes at the next revision. Thread-safe.
+ */
 final class OpenWatch {
     private static final ByteString ALL = ByteString.copyFrom(new byte[1]);
 
@@ -26,7 +29,10 @@ final class OpenWatch {
         this.alarm = alarm;
     }
 
-    /** Opens it where it is not open, else asks how far it is, as API servers do before they answer a list from their memory. */
+    /**
+     * Reopens the stream if it has ended. Otherwise requests a progress notification, as kube-apiserver does before it
+     * serves a list from its cache.
+     */
     synchronized void look() {
         if (stream == null || stream.over) {
             stream = new Stream();

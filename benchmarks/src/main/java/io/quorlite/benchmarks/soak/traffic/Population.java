@@ -8,11 +8,11 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All objects of one kind. Who takes one out is the only one to write or check it until he gives it back. One whose last write had an unknown
- * outcome rests until it cannot happen any more. Thread-safe.
+ * A pool of all objects of one kind. A thread that takes an object has exclusive use of it until it gives it back. An
+ * object whose last write had an unknown outcome is withheld until that write can no longer take effect. Thread-safe.
  */
 final class Population {
-    /** Longer than a request may be on its way. */
+    /** How long an object is withheld after an unknown outcome; longer than any request can be in flight. */
     private static final long REST_NANOS = TimeUnit.SECONDS.toNanos(3 * Api.CALL_SECONDS);
 
     private record Resting(StoredObject object, long untilNanos) {}
@@ -29,7 +29,10 @@ final class Population {
         return prefix;
     }
 
-    /** The one that was given back longest ago; null where all are taken. */
+    /**
+     * Takes an object whose withholding has ended, otherwise the least recently used one. Returns null if none is
+     * available.
+     */
     synchronized @Nullable StoredObject take() {
         Resting rested = resting.peek();
         if (rested != null && rested.untilNanos - System.nanoTime() < 0) {
@@ -51,7 +54,7 @@ final class Population {
         return idle.size() + resting.size();
     }
 
-    /** Those in nobody's hands, with the revisions they are at. */
+    /** Returns the mod revision of each idle object whose state is known, by key. */
     synchronized Map<String, Long> known() {
         Map<String, Long> revisions = new HashMap<>();
         idle.forEach(object -> revisions.put(object.key(), object.modRevision()));

@@ -9,7 +9,7 @@ import io.quorlite.etcd.proto.rpc.RequestOp;
 import io.quorlite.etcd.proto.rpc.TxnRequest;
 import java.nio.charset.StandardCharsets;
 
-/** Requests in the shapes that an API server sends. */
+/** Builders for requests in the forms that kube-apiserver sends. */
 final class Requests {
     private Requests() {}
 
@@ -17,12 +17,15 @@ final class Requests {
         return ByteString.copyFrom(text, StandardCharsets.US_ASCII);
     }
 
-    /** The first key behind all that begin with {@code prefix}, which ends with a slash. */
+    /** Returns the exclusive range end for {@code prefix}, which must end with a slash. */
     static ByteString end(String prefix) {
         return key(prefix.substring(0, prefix.length() - 1) + (char) ('/' + 1));
     }
 
-    /** Writes the key if it is still at that revision, 0 for not there, else reads it. */
+    /**
+     * Returns a transaction that writes the key if it has this mod revision (0 if it must not exist) and otherwise
+     * reads it.
+     */
     static TxnRequest put(String key, long modRevision, ByteString value, long lease) {
         PutRequest put = PutRequest.newBuilder()
                 .setKey(key(key))
@@ -33,7 +36,7 @@ final class Requests {
                 key, modRevision, RequestOp.newBuilder().setRequestPut(put).build());
     }
 
-    /** Deletes the key if it is still at that revision, else reads it. */
+    /** Returns a transaction that deletes the key if it has this mod revision and otherwise reads it. */
     static TxnRequest delete(String key, long modRevision) {
         DeleteRangeRequest delete =
                 DeleteRangeRequest.newBuilder().setKey(key(key)).build();
@@ -66,7 +69,12 @@ final class Requests {
                 .build();
     }
 
-    /** @param from the first key, and {@code revision} that of the first page, 0 for now */
+    /**
+     * Returns the request for one page of a list.
+     *
+     * @param from the page's first key
+     * @param revision the first page's revision; 0 for the current revision
+     */
     static RangeRequest page(ByteString from, String prefix, long revision, int limit) {
         return RangeRequest.newBuilder()
                 .setKey(from)

@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * An object in the store, and what is known of it.
+ * The expected state of an object in the store.
  *
- * @param modRevision 0 for one that is not there
- * @param write the number of the write that it has
- * @param doubts numbers of later writes that may or may not have been done; {@link #DELETION} for a deletion
+ * @param modRevision 0 if the object does not exist
+ * @param write the sequence number of the write that produced its value
+ * @param doubts the sequence numbers of later writes with unknown outcomes; {@link #DELETION} for a deletion
  */
 record StoredObject(String key, int bytes, long modRevision, long write, List<Long> doubts) {
     static final long DELETION = -1;
@@ -23,7 +23,7 @@ record StoredObject(String key, int bytes, long modRevision, long write, List<Lo
         return new StoredObject(key, bytes, revision, number, List.of());
     }
 
-    /** After a write whose outcome is not known. */
+    /** Returns the expected state after a write with an unknown outcome. */
     StoredObject perhaps(long number) {
         return new StoredObject(key, bytes, modRevision, write, List.of(number));
     }
@@ -36,7 +36,9 @@ record StoredObject(String key, int bytes, long modRevision, long write, List<Lo
         return modRevision == 0 || doubts.contains(DELETION);
     }
 
-    /** The object as it was found; empty where it cannot be so. */
+    /**
+     * Returns the object's state as confirmed by {@code found}, or empty if {@code found} matches no possible state.
+     */
     Optional<StoredObject> as(KeyValue found) {
         if (found.getModRevision() == modRevision) {
             return found.getValue().equals(value(write)) ? Optional.of(written(modRevision, write)) : Optional.empty();

@@ -14,13 +14,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntSupplier;
 
 /**
- * A small cluster's API servers: requests at a steady rate, whatever became of those before, to members drawn by lot, and watches on all of
- * them. Latency counts from the moment a request was due. Thread-safe.
+ * Simulates a small cluster's API servers: open-loop requests at a fixed rate to randomly chosen members, and watches
+ * on all members. Latency is measured from each request's scheduled time. Thread-safe.
  */
 public final class Traffic implements AutoCloseable {
-    /** For each member: one that hangs holds up its own requests. */
+    /** The number of worker threads per member, so that a hung member delays only its own requests. */
     private static final int WORKERS = 16;
-    /** What waits for them: some seconds of traffic, as while there is no leader. */
+    /** The queue limit per member. It holds some seconds of traffic, enough for a leader election. */
     private static final int WAITING_MAX = 200;
 
     private static final long LOOK_SECONDS = 5;
@@ -34,19 +34,21 @@ public final class Traffic implements AutoCloseable {
     private final Mix mix;
     private final List<OpenWatch> watches = new ArrayList<>();
     private final List<KeptLease> leases = new ArrayList<>();
-    /** One thread each for requests that are due, for compactions, which wait for answers, and for looks. */
+    /** Has three threads: for dispatching requests, for compactions (which block), and for periodic checks. */
     private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(3);
 
-    private final List<ThreadPoolExecutor> workers = new ArrayList<>(); // of each member
+    private final List<ThreadPoolExecutor> workers = new ArrayList<>(); // one pool per member
     private final AtomicLong answered = new AtomicLong();
     private final AtomicLong refused = new AtomicLong();
     private final AtomicLong skipped = new AtomicLong();
     private volatile long lastAnswerNanos = System.nanoTime();
 
     /**
-     * @param apis of the members, which it closes
-     * @param eventSeconds how long Kubernetes' events live
-     * @param compactionSeconds from one compaction to the next
+     * Opens the watches and leases.
+     *
+     * @param apis the members' clients, which are closed with this object
+     * @param eventSeconds the TTL of Kubernetes events
+     * @param compactionSeconds the interval between compactions
      */
     public Traffic(List<Api> apis, Alarm alarm, long eventSeconds, long compactionSeconds) {
         this.apis = List.copyOf(apis);
@@ -75,7 +77,7 @@ public final class Traffic implements AutoCloseable {
                 () -> ask(apis.get(0), compactions::next), compactionSeconds, compactionSeconds, TimeUnit.SECONDS);
     }
 
-    /** Begins with so many requests a second. */
+    /** Starts sending requests at the given rate. */
     public void start(int perSecond) {
         long period = TimeUnit.SECONDS.toNanos(1) / perSecond;
         long start = System.nanoTime();
@@ -93,7 +95,7 @@ public final class Traffic implements AutoCloseable {
                 TimeUnit.NANOSECONDS);
     }
 
-    /** Drawn by lot, and the next one where it does not answer at the moment. */
+    /** Picks a random member, skipping members that are currently unavailable. */
     private int member(long number) {
         int first = new SplittableRandom(~number).nextInt(apis.size());
         for (int i = 0; i < apis.size(); i++) {
@@ -133,9 +135,13 @@ public final class Traffic implements AutoCloseable {
         }
     }
 
-    /** Sends no more requests, and waits until each watch has told everything; what is missing then is wrong. */
+    /**
+     * Stops sending requests and waits until every watch has reached the latest revision. Fails the run if one does not
+     * in time.
+     */
     public void settle() throws InterruptedException {
-        List<ExecutorService> senders = new ArrayList<>(List.of(timer)); // first, as it feeds the others
+        // the timer first, because it submits to the workers
+        List<ExecutorService> senders = new ArrayList<>(List.of(timer));
         senders.addAll(workers);
         for (ExecutorService each : senders) {
             each.shutdown();
@@ -159,7 +165,7 @@ public final class Traffic implements AutoCloseable {
             try {
                 return api.kv().range(Requests.get("/")).getHeader().getRevision();
             } catch (StatusRuntimeException e) {
-                continue; // the next one
+                continue; // try the next member
             }
         }
         alarm.raise("no member answers at the end");
@@ -170,12 +176,12 @@ public final class Traffic implements AutoCloseable {
         return answered.get();
     }
 
-    /** Requests that were not answered, as no leader or the member was not there. */
+    /** Returns the number of requests that failed or were dropped because a member or the leader was unavailable. */
     public long refused() {
         return refused.get() + skipped.get();
     }
 
-    /** Changes that watches have told, each counted once. */
+    /** Returns the number of distinct changes that watches have reported. */
     public long changes() {
         return chronicle.changes();
     }
@@ -188,7 +194,7 @@ public final class Traffic implements AutoCloseable {
         apis.forEach(Api::close);
     }
 
-    /** While nobody answers, requests are not piled up. */
+    /** Drops and counts a request if the queue is full, so that requests do not pile up during an outage. */
     private final class Skip extends ThreadPoolExecutor.AbortPolicy {
         @Override
         public void rejectedExecution(Runnable request, ThreadPoolExecutor executor) {

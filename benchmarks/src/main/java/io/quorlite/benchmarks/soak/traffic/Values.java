@@ -4,14 +4,18 @@ import com.google.protobuf.ByteString;
 import java.nio.charset.StandardCharsets;
 import java.util.Random;
 
-/** Values that say which write of which key they are, so that each can be told from all others. */
+/** Generates unique values that identify their key and write number. */
 final class Values {
     private static final int RANDOM_BYTES = 1 << 16;
     private static final ByteString RANDOM = random();
 
     private Values() {}
 
-    /** @param bytes how long it is, about */
+    /**
+     * Returns the value for one write.
+     *
+     * @param bytes the value's approximate size
+     */
     static ByteString of(String key, long write, int bytes) {
         ByteString head = ByteString.copyFrom(key + "#" + write + "\n", StandardCharsets.US_ASCII);
         int from = Math.floorMod(write * 31, RANDOM_BYTES - bytes);

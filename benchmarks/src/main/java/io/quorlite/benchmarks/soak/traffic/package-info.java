@@ -1,4 +1,4 @@
-/** What the API servers of a small Kubernetes cluster ask of their store; each answer is held against what must be true. */
+/** Generates the etcd traffic of a small Kubernetes cluster's API servers and checks every response for correctness. */
 @NullMarked
 package io.quorlite.benchmarks.soak.traffic;
 
