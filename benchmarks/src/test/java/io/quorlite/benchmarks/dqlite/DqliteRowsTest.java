@@ -13,7 +13,10 @@ class DqliteRowsTest {
 
     private final DqliteRows rows = new DqliteRows();
 
-    /** An answer of an integer and a text has the types 1 and 3, half a byte each. */
+    /**
+     * Builds one response part with rows of an integer and a string. {@code 0x31} encodes their types, 1 and 3, in four
+     * bits each.
+     */
     private static ByteBuffer part(long mark, long... integers) {
         Message part = new Message().of(7).number(2).text("balance").text("owner");
         for (long integer : integers) {
@@ -24,7 +27,7 @@ class DqliteRowsTest {
     }
 
     @Test
-    void rowsComeInParts() throws IOException {
+    void decodesRowsAcrossResponseParts() throws IOException {
         assertThat(rows.read(part(MORE_COME, 7, 8))).isTrue();
         assertThat(rows.read(part(ALL_THERE, 9))).isFalse();
 
@@ -33,7 +36,7 @@ class DqliteRowsTest {
     }
 
     @Test
-    void anAnswerThatWasCutIsNone() {
+    void rejectsTruncatedResponse() {
         ByteBuffer cut = part(ALL_THERE, 7);
         cut.limit(cut.limit() - Message.WORD);
 

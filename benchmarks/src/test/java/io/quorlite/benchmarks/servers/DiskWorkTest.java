@@ -8,8 +8,8 @@ class DiskWorkTest {
     private final DiskWork work = new DiskWork();
 
     @Test
-    void aPageCountsOnceForEachSync() {
-        work.add("12 pwrite64(5</d/log>, \"\"..., 100, 4000) = 100"); // in two pages
+    void countsDirtyPageOncePerSync() {
+        work.add("12 pwrite64(5</d/log>, \"\"..., 100, 4000) = 100"); // spans two pages
         work.add("12 pwrite64(5</d/log>, \"\"..., 100, 4100 <unfinished ...>");
         work.add("13 fdatasync(5</d/log> <unfinished ...>");
         work.add("12 <... pwrite64 resumed>) = 100");
@@ -21,7 +21,7 @@ class DiskWorkTest {
     }
 
     @Test
-    void appendsGoOnWhereTheLastOneEnded() {
+    void writesWithoutOffsetAppendAndSocketsAreIgnored() {
         work.add("12 write(5</d/wal>, \"\"..., 4096) = 4096");
         work.add("12 write(5</d/wal>, \"\"..., 4096) = 4096");
         work.add("12 write(6<socket:[77]>, \"\"..., 9000) = 9000");

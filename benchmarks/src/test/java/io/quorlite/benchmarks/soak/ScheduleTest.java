@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class ScheduleTest {
     @Test
-    void anHourHasARollingRestartAndAKill() {
+    void oneHourRunHasRollingRestartAndKill() {
         Schedule hour = new Schedule(3600);
 
         assertThat(hour.steps(3))
@@ -21,12 +21,12 @@ class ScheduleTest {
     }
 
     @Test
-    void aShortRunDoesTheSameCloserTogether() {
+    void shortRunCompressesSchedule() {
         assertThat(new Schedule(180).steps(3)).extracting(Step::atSeconds).containsExactly(30.0, 30.0, 30.0, 60.0);
     }
 
     @Test
-    void eachHourAnotherNodeIsKilledAndLivesAreLong() {
+    void killsNextNodeHourlyAndRestartsAllEveryThirdHour() {
         assertThat(new Schedule(8 * 3600).steps(3))
                 .filteredOn(Step::kill)
                 .extracting(Step::node)

@@ -15,7 +15,7 @@ class SqlTableTest {
     }
 
     @Test
-    void ratiosAreOfTheSameRepetition() {
+    void computesRatiosPerRepetition() {
         SqlRow row = new SqlRow("insert", Unit.PER_SECOND, List.of(Goal.times(1, Contestant.SQLITE)));
         add(row, Contestant.OURS, 100, 400, 90);
         add(row, Contestant.SQLITE, 50, 500, 30);
@@ -24,7 +24,7 @@ class SqlTableTest {
     }
 
     @Test
-    void aGoalIsMissedOrNotMeasured() {
+    void reportsMissedAndUnmeasuredGoals() {
         SqlRow row = new SqlRow(
                 "insert",
                 Unit.PER_SECOND,
@@ -36,7 +36,7 @@ class SqlTableTest {
     }
 
     @Test
-    void aRiseHasNoRatio() {
+    void latencyIncreaseRowHasNoRatio() {
         SqlRow row = new SqlRow("p99 of puts", Unit.PERCENT_MORE, List.of(Goal.below(20)));
         add(row, Contestant.OURS, 25);
         add(row, Contestant.SQLITE, 24);

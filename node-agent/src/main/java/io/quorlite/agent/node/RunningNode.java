@@ -23,7 +23,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs a node in the foreground, from startup until it is told to stop or stops because of a failure. */
+/** Runs a node in the foreground, from startup until a stop request or a fatal error. */
 public final class RunningNode {
     private static final Logger LOG = LoggerFactory.getLogger(RunningNode.class);
     private static final long LOOK_MILLIS = 20;

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** When and where a backup is due, at given times. */
+/** Tests when a scheduled backup is due and which member takes it. */
 class BackupTurnTest {
     private static final Duration EVERY = Duration.ofHours(12);
     private static final List<String> MEMBERS = List.of("a", "b", "c");
@@ -27,7 +27,10 @@ class BackupTurnTest {
                 null);
     }
 
-    /** The members are a, which leads, b and c. */
+    /**
+     * The members are a (the leader), b and c. Columns: the member that took the last backup, the member whose attempt
+     * failed, and the expected priorities.
+     */
     @ParameterizedTest
     @CsvSource(
             nullValues = "-",
@@ -40,7 +43,7 @@ class BackupTurnTest {
                 "b, b, LAST NEXT FIRST",
                 "c, b, LAST NEXT FIRST",
             })
-    void oneThatDoesNotLeadAndHasTheOthersComesFirst(@Nullable String last, @Nullable String failed, String places) {
+    void prefersFollowerThatTookLastBackup(@Nullable String last, @Nullable String failed, String places) {
         BackupState state = state(last, failed);
 
         String found = MEMBERS.stream()
@@ -51,29 +54,32 @@ class BackupTurnTest {
     }
 
     @Test
-    void aNodeThatIsAloneMakesItItself() {
+    void singleNodeClusterTakesItsOwnBackup() {
         assertThat(BackupTurn.place("a", "a", List.of("a"), state("a", "a"))).isEqualTo(Place.FIRST);
     }
 
-    /** In minutes: since this node's start, the last success, the last failure, another's start of one; and what is left. */
+    /**
+     * Columns, in minutes: time since this node's start, the last success, the last failure and another member's claim;
+     * then the priority and the expected time until due.
+     */
     @ParameterizedTest
     @CsvSource(
             nullValues = "-",
             value = {
-                "0, -, -, -, FIRST, 10", // a cluster's first
+                "0, -, -, -, FIRST, 10", // the cluster's first backup
                 "10, -, -, -, FIRST, 0",
                 "10, -, -, -, NEXT, 5",
                 "10, -, -, -, LAST, 10",
                 "1000, 700, -, -, FIRST, 20",
                 "1000, 720, -, -, FIRST, 0",
                 "3, 700, -, -, FIRST, 20", // a restart changes nothing
-                "3, 5000, -, -, FIRST, 7", // all nodes were off for days
+                "3, 5000, -, -, FIRST, 7", // all nodes were down for days
                 "1000, 5000, 0, -, FIRST, 1",
                 "1000, 5000, 1, -, FIRST, 0",
-                "1000, 5000, -, 0, FIRST, 120", // another one makes it
-                "1000, 5000, -, 120, FIRST, 0", // or did, and died
+                "1000, 5000, -, 0, FIRST, 120", // another member is taking the backup
+                "1000, 5000, -, 120, FIRST, 0", // another member's claim has timed out
             })
-    void itIsDueAfterTheLast(
+    void computesTimeUntilNextBackup(
             long start, @Nullable Long success, @Nullable Long failure, @Nullable Long others, Place place, long left) {
         Times times = new Times(Duration.ofMinutes(start), minutes(success), minutes(failure), minutes(others));
 
@@ -87,15 +93,18 @@ class BackupTurnTest {
     }
 
     @Test
-    void triesAgainWithPatience() {
+    void retriesWithCappedExponentialBackoff() {
         assertThat(List.of(1, 2, 3, 6, 7, 1_000_000))
                 .extracting(failures -> BackupTurn.retry(EVERY, failures).toMinutes())
                 .containsExactly(1L, 2L, 4L, 32L, 60L, 60L);
     }
 
-    /** The first look believes the writer's clock, in the past; what changes after it has just happened. */
+    /**
+     * Only the first observation uses the writer's clock, and only for a time in the past. Later changes count as
+     * having just happened.
+     */
     @Test
-    void wrongClocksOfOthersCountOnceAtMost() {
+    void usesWritersClockOnlyForFirstObservation() {
         Sighting past = new Sighting();
         assertThat(past.age("one", 1_000, 61_000, 0)).hasSeconds(60);
         assertThat(past.age("one", 1_000, 99_000_000, 5_000_000_000L)).hasSeconds(65);

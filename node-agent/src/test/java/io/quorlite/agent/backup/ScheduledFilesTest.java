@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Which files of backups go. */
+/** Tests which backup files retention deletes. */
 @Timeout(120)
 class ScheduledFilesTest {
     private static final Instant NOW = Instant.parse("2030-01-01T00:00:00Z");
@@ -39,7 +39,7 @@ class ScheduledFilesTest {
     }
 
     @Test
-    void theOldestGo() {
+    void selectsOldestBackupsForDeletion() {
         List<Stored> stored = List.of(stored("b", 7, 2), stored("d", 9, 4), stored("a", 7, 1), stored("c", 8, 3));
 
         assertThat(surplus(stored, 4, "d")).isEmpty();
@@ -48,9 +48,9 @@ class ScheduledFilesTest {
         assertThat(surplus(stored, 0, "d")).containsExactly("c", "b", "a");
     }
 
-    /** A clock that went back makes the new one look old. */
+    /** A clock that was set back makes the new backup look old. */
     @Test
-    void theOneThatIsKnownToBeGoodStays() {
+    void retainsVerifiedBackupEvenIfItLooksOldest() {
         List<Stored> stored = List.of(stored("old", 7, 1_000), stored("older", 7, 900), stored("new", 7, 1));
 
         assertThat(surplus(stored, 1, "new")).containsExactly("old", "older");
@@ -58,7 +58,7 @@ class ScheduledFilesTest {
     }
 
     @Test
-    void whatTheClusterDidNotMakeIsLeftAlone() throws Exception {
+    void pruneLeavesManualForeignAndCorruptFilesAlone() throws Exception {
         Path backups = folder.resolve("backups");
         try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve("data")))) {
             store.checkLinearizable().get(30, TimeUnit.SECONDS);
@@ -80,7 +80,7 @@ class ScheduledFilesTest {
     }
 
     @Test
-    void aFileInTheDirectorysPlaceIsSaidToBeOne() throws Exception {
+    void failsIfBackupDirectoryIsAFile() throws Exception {
         Path file = Files.createFile(folder.resolve("backups"));
 
         assertThatThrownBy(() -> new ScheduledFiles(file, 1).next(NOW, false)).hasMessage(file + " is no directory");

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** From one store that speaks etcd's protocol to another. */
+/** Tests copying keys between two stores over the etcd API. */
 @Timeout(60)
 @SingleJdk
 class CopierTest {
@@ -51,10 +51,10 @@ class CopierTest {
     }
 
     @Test
-    void everythingIsThereAfterwardsAndNothingElse() {
+    void copiesAllKeysAndLeasesExceptCompactionKey() {
         long lease = from.store().grantLease(77, 1000).join().id();
-        from.putAll("/registry/pods/", 700, "pod"); // more than a page, and than a transaction
-        for (int i = 0; i < 6; i++) { // more than a page has room for
+        from.putAll("/registry/pods/", 700, "pod"); // more keys than fit in one page or one transaction
+        for (int i = 0; i < 6; i++) { // more bytes than fit in one page
             from.put(Bytes.utf8("/registry/secrets/" + i), Bytes.wrap(new byte[1_500_000]), 0);
         }
         from.put(Bytes.wrap(new byte[] {0}), Bytes.EMPTY, 0);
@@ -89,7 +89,7 @@ class CopierTest {
     }
 
     @Test
-    void anInterruptedCopyIsGoneOnWithAndTakesOverWhatChanged() {
+    void resumesInterruptedCopyIncludingSourceChanges() {
         from.putAll("key", 400, "first");
         try (Source source = from.source();
                 Target target = to.target()) {
@@ -115,7 +115,7 @@ class CopierTest {
     }
 
     @Test
-    void whatOthersWroteIsNeitherMixedNorTouched() {
+    void rejectsTargetWithOtherClientsKeysAndLeavesThemIntact() {
         from.put("a", "theirs");
         to.put("b", "ours");
         try (Source source = from.source();
@@ -136,7 +136,7 @@ class CopierTest {
     }
 
     @Test
-    void whatChangesAtTheSourceMeanwhileIsToldApart() {
+    void reportsLaterSourceChangesSeparatelyFromMismatches() {
         for (String key : List.of("changed", "deleted", "same")) {
             from.put(key, "first");
         }
@@ -164,7 +164,7 @@ class CopierTest {
     }
 
     @Test
-    void whatHasAnotherPrefixStaysInTheTarget() {
+    void prefixCopyPreservesTargetKeysOutsidePrefix() {
         from.put("/a/1", "new");
         from.put("/b/1", "not meant");
         to.put("/b/1", "theirs");
@@ -184,7 +184,7 @@ class CopierTest {
     }
 
     @Test
-    void ofTwoCopiesAtATimeOneEnds() {
+    void oneOfTwoConcurrentCopiesFails() {
         from.put("a", "1");
         try (Source source = from.source();
                 Target one = to.target();
@@ -200,7 +200,7 @@ class CopierTest {
     }
 
     @Test
-    void keysWhoseTimeIsOverAreNotBroughtBackAndThoseTooLargeAreNamed() {
+    void skipsExpiredKeysAndReportsOversizedKeys() {
         Entry over = new Entry(ByteString.copyFromUtf8("over"), ByteString.EMPTY, 1, 1);
         Entry large = new Entry(ByteString.copyFromUtf8("large"), ByteString.copyFrom(new byte[1_572_800]), 0, 1);
         Entry fits = new Entry(ByteString.copyFromUtf8("fits"), ByteString.copyFrom(new byte[1_572_700]), 0, 1);
@@ -217,9 +217,9 @@ class CopierTest {
         }
     }
 
-    /** Its lease could end meanwhile. */
+    /** A pending key's lease could otherwise expire before the key is written. */
     @Test
-    void whatIsWrittenDoesNotWaitUntilAllIsRead() {
+    void flushesPendingBatchBeforeSourceIsExhausted() {
         Entry first = new Entry(ByteString.copyFromUtf8("first"), ByteString.EMPTY, 0, 1);
         try (Target target = to.target()) {
             Source source = new LongSource(first, () -> to.stored().containsKey(Bytes.utf8("first")));
@@ -248,7 +248,7 @@ class CopierTest {
     }
 
     @Test
-    void aFinishedCopyCanBeRepeatedUntilAClientChangesTheTarget() {
+    void finishedCopyCanBeRepeatedUntilClientChangesTarget() {
         from.putAll("key", 200, "first");
         CopyReceipt first = copyAll(null);
         from.put("key1", "second");
@@ -265,7 +265,7 @@ class CopierTest {
     }
 
     @Test
-    void anUnfinishedCopyContinuesAfterTheTargetWasCompacted() {
+    void unfinishedCopyResumesAfterTargetCompaction() {
         from.putAll("key", 400, "first");
         try (Source source = from.source();
                 Target target = to.target()) {
@@ -308,7 +308,7 @@ class CopierTest {
                                 + each.getValue().value().hashCode()));
     }
 
-    /** Has no lease that lives. */
+    /** An in-memory source whose leases have all expired. */
     private record MemorySource(List<Entry> all) implements Source {
         @Override
         public String name() {
@@ -348,7 +348,7 @@ class CopierTest {
         public void close() {}
     }
 
-    /** Lists keys whose time is over behind the first, until that has arrived. */
+    /** A source that lists {@code first} and then expired keys until {@code first} has arrived in the target. */
     private record LongSource(Entry first, BooleanSupplier arrived) implements Source {
         @Override
         public String name() {
@@ -370,7 +370,7 @@ class CopierTest {
                     if (listed++ == 0) {
                         return first;
                     }
-                    if (Thread.currentThread().isInterrupted()) { // by the test's limit
+                    if (Thread.currentThread().isInterrupted()) { // interrupted by the test's timeout
                         throw new IllegalStateException("the first key has not arrived");
                     }
                     ByteString key = ByteString.copyFromUtf8(String.format("over %09d", listed));
@@ -396,7 +396,7 @@ class CopierTest {
         public void close() {}
     }
 
-    /** Fails after so many keys. */
+    /** A source that fails after the given number of keys. */
     private record BreakingSource(Source source, int keys) implements Source {
         @Override
         public String name() {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Snapshots as this store writes them for etcd; {@code MovingTest} has one that etcd made. */
+/** Tests reading etcd snapshot files written by Quorlite. {@code MovingTest} covers a snapshot written by etcd. */
 @Timeout(60)
 class EtcdFileTest {
     private static final ClientFiles NONE = new ClientFiles("--", null, null, null);
@@ -42,7 +42,7 @@ class EtcdFileTest {
     }
 
     @Test
-    void hasTheNewestOfEachKeyThatIsThereInTheirOrder() throws Exception {
+    void listsLatestValueOfEachLiveKeyInOrder() throws Exception {
         byte[] before = Files.readAllBytes(snapshot);
 
         assertThat(read("")).containsExactly("/a=written last 0", "/b=second 0", "/leased= 500");
@@ -52,7 +52,7 @@ class EtcdFileTest {
     }
 
     @Test
-    void isRefusedWhereAByteWasChanged() throws Exception {
+    void rejectsCorruptSnapshot() throws Exception {
         byte[] bytes = Files.readAllBytes(snapshot);
         bytes[bytes.length / 2] ^= 1;
         Files.write(snapshot, bytes);
@@ -63,7 +63,7 @@ class EtcdFileTest {
                 .hasMessageContaining("SHA-256");
     }
 
-    /** Each with how long it lives. */
+    /** Reads the snapshot's keys as {@code key=value ttl}. */
     private List<String> read(String prefix) throws Exception {
         List<String> found = new ArrayList<>();
         try (Source source = Sources.open(snapshot.toString(), Bytes.utf8(prefix), NONE);

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A server that answers as kine and k8s-dqlite do, which have some of etcd's calls, and some of what these can. */
+/** Tests against a mock server that behaves like kine and k8s-dqlite, which implement only part of the etcd API. */
 @Timeout(60)
 class KineEndpointTest {
     private static final ClientFiles NONE = new ClientFiles("--", null, null, null);
@@ -63,13 +63,13 @@ class KineEndpointTest {
 
     @Test
     @Full
-    void itsKeysAreCopiedAndEndByThemselves() throws Exception {
+    void copiesKineKeysAndConvertsTtlsToLeases() throws Exception {
         try (LiveStore store = new LiveStore(folder);
                 Target target = store.target();
                 Source source = Sources.open(address(), Bytes.EMPTY, NONE)) {
             Copier copier = new Copier(source, target);
             assertThat(copier.copy(keys -> {})).isEqualTo(KEYS);
-            leases.remove("/registry/pods/100"); // its time is over
+            leases.remove("/registry/pods/100"); // simulates the key's expiry
 
             Comparison comparison = copier.compare(keys -> {});
 
@@ -87,7 +87,7 @@ class KineEndpointTest {
     }
 
     @Test
-    void nothingIsCopiedToIt() {
+    void rejectsKineAsTarget() {
         assertThatThrownBy(() -> Target.empty(EtcdConnection.open(address(), NONE), Bytes.EMPTY))
                 .isInstanceOf(Refusal.class)
                 .hasMessageContaining("it takes an etcd");
@@ -97,7 +97,7 @@ class KineEndpointTest {
         return "http://127.0.0.1:" + server.getPort();
     }
 
-    /** Says nothing of a member. */
+    /** Returns a status without a member ID, as kine does. */
     private static final class Maintenance extends MaintenanceGrpc.MaintenanceImplBase {
         @Override
         public void status(StatusRequest request, StreamObserver<StatusResponse> observer) {
@@ -107,7 +107,7 @@ class KineEndpointTest {
     }
 
     private final class Keys extends KVGrpc.KVImplBase {
-        /** Lists what is below a directory, and forgets that a key ends with a zero byte, as kine did until 2023. */
+        /** Supports only prefix lists, and ignores a trailing zero byte in the start key, as kine did until 2023. */
         @Override
         public void range(RangeRequest request, StreamObserver<RangeResponse> observer) {
             if (!request.getRangeEnd().equals(ByteString.copyFromUtf8("0")) || request.getSerializable()) {

@@ -20,17 +20,17 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Files with what a k3s keeps there, written as kine writes them. */
+/** Tests reading SQLite files with the rows that kine writes for k3s. */
 class KineFileTest {
     private static final ClientFiles NONE = new ClientFiles("--", null, null, null);
 
     @TempDir
     Path folder;
 
-    /** The first versions declared names to be numbers, which SQLite does not insist on. */
+    /** Early kine versions declared the name column as INTEGER, which SQLite does not enforce. */
     @ParameterizedTest
     @ValueSource(strings = {"INTEGER", "TEXT"})
-    void hasTheNewestRowOfEachNameThatIsThere(String names) throws Exception {
+    void listsLatestRowOfEachLiveKeyWithoutModifyingFile(String names) throws Exception {
         Path file = folder.resolve("not called state é.db");
         try (Connection kine = create(file, names)) {
             writeWhatK3sDoes(kine);
@@ -61,9 +61,9 @@ class KineFileTest {
         assertThat(folder).isDirectoryNotContaining("glob:**-*");
     }
 
-    /** Then nothing beside the file tells that a program has it open. */
+    /** Without a WAL, no side file shows that an application has the database open. */
     @Test
-    void withoutAWalItStaysTheSameForAsLongAsItIsRead() throws Exception {
+    void locksOutWritersWhileReadingFileWithoutWal() throws Exception {
         Path file = folder.resolve("state.db");
         try (Connection kine = create(file, "TEXT");
                 Statement statement = kine.createStatement()) {
@@ -80,9 +80,9 @@ class KineFileTest {
         }
     }
 
-    /** A k3s that was killed leaves a log that belongs to the file. */
+    /** A killed k3s leaves a WAL that holds part of the data. */
     @Test
-    void readsAFileWithTheLogOfAProgramThatWasKilled() throws Exception {
+    void readsWalLeftByKilledProcess() throws Exception {
         Path file = folder.resolve("state.db");
         Path killed = Files.createDirectory(folder.resolve("killed")).resolve("state.db");
         try (Connection kine = create(file, "TEXT")) {
@@ -100,7 +100,7 @@ class KineFileTest {
     }
 
     @Test
-    void otherFilesAreRefusedByWhatIsInThem() throws Exception {
+    void rejectsUnsupportedFilesByContent() throws Exception {
         Path text = Files.writeString(folder.resolve("state.db"), "no database");
         Path other = folder.resolve("other.db");
         try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + other);
@@ -161,7 +161,11 @@ class KineFileTest {
         insert(kine, "/registry/events/default/a", 0, 3660, "event");
     }
 
-    /** @param previous the revision before; with a minus for a deletion */
+    /**
+     * Inserts a row as kine does.
+     *
+     * @param previous the key's previous revision; negated for a deletion
+     */
     private static void insert(Connection kine, String name, int previous, int lease, @Nullable String value)
             throws SQLException {
         try (PreparedStatement insert =

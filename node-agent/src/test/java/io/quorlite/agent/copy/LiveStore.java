@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** A store of one member that speaks etcd's protocol, in this process. */
+/** An in-process single-node datastore with an etcd API server. */
 public final class LiveStore implements AutoCloseable {
     private final Datastore store;
     private final EtcdServer server;
@@ -57,7 +57,7 @@ public final class LiveStore implements AutoCloseable {
         store.put(Op.Put.of(key, value, lease)).join();
     }
 
-    /** So many keys with the same value, at once. */
+    /** Puts {@code count} keys with the same value concurrently. */
     void putAll(String prefix, int count, String value) {
         CompletableFuture.allOf(IntStream.range(0, count)
                         .mapToObj(i -> store.put(Op.Put.of(Bytes.utf8(prefix + i), Bytes.utf8(value))))
@@ -70,7 +70,7 @@ public final class LiveStore implements AutoCloseable {
                 .join();
     }
 
-    /** All keys, with what is written there. */
+    /** Returns all stored key-value pairs, by key. */
     Map<Bytes, KeyValue> stored() {
         Map<Bytes, KeyValue> stored = new TreeMap<>();
         for (KeyValue each : store.range(Op.Range.of(KeyRange.all()), ReadLevel.LINEARIZABLE)

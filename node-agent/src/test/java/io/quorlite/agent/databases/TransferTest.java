@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A SQLite file, with all that SQLite's schemas have, becomes a replicated database. */
+/** Tests importing SQLite files, with all kinds of schema objects, into a replicated database. */
 @Timeout(120)
 class TransferTest {
     private static final String SHOP = """
@@ -104,7 +104,7 @@ class TransferTest {
 
     @Test
     @Full
-    void everythingComesAlong() throws Exception {
+    void importsAllSchemaObjectsAndRows() throws Exception {
         write(SHOP);
         move();
         assertThat(value("SELECT count(*) FROM customer WHERE name LIKE '%!'")).isEqualTo("4999");
@@ -123,9 +123,9 @@ class TransferTest {
         }
     }
 
-    /** As SQLite's {@code .recover} makes it of one that a member had. */
+    /** The file is what SQLite's {@code .recover} produces from a member's database. */
     @Test
-    void whatWasSavedFromADamagedDatabaseComesWithoutTheClustersOwnTable() throws Exception {
+    void skipsInternalTableOfRecoveredDatabase() throws Exception {
         write("""
                 CREATE TABLE _quorlite(format INTEGER, sequence INTEGER, hash INTEGER, applied_index INTEGER, applied_term INTEGER);
                 INSERT INTO _quorlite VALUES (1, 7, 8, 9, 2);
@@ -138,7 +138,7 @@ class TransferTest {
     }
 
     @Test
-    void anIndexThatIsNotInStepWithItsTextsIsMadeAgain() throws Exception {
+    void rebuildsStaleFullTextIndex() throws Exception {
         write("""
                 CREATE VIRTUAL TABLE notes USING fts5(body);
                 INSERT INTO notes VALUES ('hello world');
@@ -156,16 +156,16 @@ class TransferTest {
                 "CREATE TABLE a(x);\\nINSERT INTO a VALUES (1), (zeroblob(8100000)) | Row 2 of the table a has 8100018 bytes",
                 "CREATE VIRTUAL TABLE a USING fts5(x, content='') | indexes texts that it does not keep"
             })
-    void whatCannotComeIsNamed(String script, String message) throws Exception {
+    void reportsContentThatCannotBeImported(String script, String message) throws Exception {
         write(script.replace("\\n", "\n"));
         assertThatThrownBy(this::move).hasMessageContaining(message);
     }
 
-    /** Most programs have no WAL, and leave nothing beside the file between two transactions. */
+    /** Most applications use no WAL, so they leave no side file between transactions. */
     @ParameterizedTest
     @ValueSource(strings = {"DELETE", "WAL"})
     @Full
-    void programsGoOnWritingAndNothingOfThatComesAlong(String journal) throws Exception {
+    void importsStableViewWithoutBlockingConcurrentWriters(String journal) throws Exception {
         String rows =
                 "WITH RECURSIVE n(i) AS (VALUES (1) UNION ALL SELECT i + 1 FROM n WHERE i < 10000) SELECT 1, zeroblob(1000) FROM n";
         write("PRAGMA journal_mode = " + journal + ";\nCREATE TABLE a(x, y);\nINSERT INTO a " + rows);
@@ -188,7 +188,7 @@ class TransferTest {
 
     @Test
     @Full
-    void aFileThatSomebodyKeepsLockedIsNotTakenForAnEmptyOne() throws Exception {
+    void rejectsLockedFileInsteadOfImportingItAsEmpty() throws Exception {
         write("CREATE TABLE a(x)");
         try (Connection program = DriverManager.getConnection("jdbc:sqlite:" + file);
                 Statement statement = program.createStatement()) {
@@ -198,7 +198,7 @@ class TransferTest {
     }
 
     @Test
-    void aChangeMeanwhileIsNoticed() throws Exception {
+    void detectsChangedTargetRowAndUnreadableSource() throws Exception {
         write("CREATE TABLE a(x);\nINSERT INTO a VALUES (1), (2)");
         try (SqliteFile source = SqliteFile.open(file, bytes -> true);
                 Transfer transfer = new Transfer(source, target, UNHEARD)) {

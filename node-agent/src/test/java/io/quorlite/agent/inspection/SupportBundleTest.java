@@ -34,7 +34,7 @@ class SupportBundleTest {
     }
 
     @Test
-    void tarUnpacksWhatThereIsAndTheReasonsForWhatThereIsNot() throws Exception {
+    void archiveContainsFilesAndReasonsForMissingOnes() throws Exception {
         SupportBundle bundle = new SupportBundle();
         bundle.add("long.txt", () -> "ü".repeat(5_000));
         bundle.add("empty.txt", () -> "");
@@ -72,12 +72,12 @@ class SupportBundleTest {
                 "restore --passphrase-file pass|restore --passphrase-file pass",
                 "no secrets: all is well|no secrets: all is well"
             })
-    void whatLooksLikeASecretIsTakenOut(String text, String left) {
+    void redactsSecrets(String text, String left) {
         assertThat(Redaction.of(text)).isEqualTo(left);
     }
 
     @Test
-    void aLogIsCutAtALine() throws Exception {
+    void logTailStartsAtLineBoundary() throws Exception {
         Path log = Files.writeString(folder.resolve("node.log"), "first\nsecond\nthird\n");
 
         assertThat(DirectoryFacts.end(log, 100)).isEqualTo("first\nsecond\nthird\n");
@@ -85,7 +85,7 @@ class SupportBundleTest {
     }
 
     @Test
-    void filesAreNamedWhileDirectoriesComeAndGo() throws Exception {
+    void listsFilesWhileDirectoriesAreCreatedAndDeleted() throws Exception {
         Files.writeString(folder.resolve("there"), "");
         AtomicBoolean over = new AtomicBoolean();
         CompletableFuture<Void> node = CompletableFuture.runAsync(() -> {
@@ -106,7 +106,7 @@ class SupportBundleTest {
     }
 
     @Test
-    void filesAreNamedAndNotRead() throws Exception {
+    void listsKeyFilesWithoutReadingThem() throws Exception {
         Files.createDirectories(folder.resolve("pki"));
         Files.writeString(folder.resolve("pki/node.key"), "12345");
         Files.writeString(folder.resolve("pki/broken.crt"), "none");

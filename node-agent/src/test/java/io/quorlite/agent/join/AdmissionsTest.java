@@ -49,7 +49,7 @@ class AdmissionsTest {
     }
 
     @Test
-    void aNewcomerBecomesALearnerWithACertificateOfItsOwn() throws Exception {
+    void grantsJoiningNodeItsOwnCertificateAndAttributes() throws Exception {
         Newcomer n2 = cluster.newcomer("n2", "10.0.0.12:2380");
 
         JoinGrant grant = n2.join(cluster.token());
@@ -67,7 +67,7 @@ class AdmissionsTest {
     }
 
     @Test
-    void theTokenSaysWhatTheNewcomerShallBe() {
+    void tokenSetsRequestedRoleOfJoiningNode() {
         JoinToken token = cluster.token(
                 new Tokens.Wish(Duration.ofMinutes(5), 1, Role.STANDBY, null, "for the second rack", "n1"));
 
@@ -78,7 +78,7 @@ class AdmissionsTest {
     }
 
     @Test
-    void takesThePlaceOfWhomEtcdsToolsAddedAtItsAddress() {
+    void reusesMemberIdPreRegisteredWithEtcdTools() {
         Bytes expected = Bytes.utf8("000000000000002a 10.0.0.12:2380 learner\n000000000000002b 10.0.0.13:2380 voter");
         cluster.records.commit(SystemTxn.put("members/expected", expected)).join();
 
@@ -92,7 +92,7 @@ class AdmissionsTest {
     }
 
     @Test
-    void whatIsKeptOfATokenLetsNobodyIn() {
+    void recordsDoNotContainTokenSecret() {
         JoinToken token = cluster.token();
 
         assertThat(cluster.records.list(""))
@@ -103,7 +103,7 @@ class AdmissionsTest {
     }
 
     @Test
-    void refusesWithoutConsumingAnything() {
+    void rejectedJoinDoesNotConsumeToken() {
         Newcomer n2 = cluster.newcomer("n2", "10.0.0.12:2380");
         JoinToken token = cluster.token();
 
@@ -127,7 +127,7 @@ class AdmissionsTest {
     }
 
     @Test
-    void neighbouringMinorVersionsGoTogether() {
+    void admitsAdjacentMinorVersion() {
         Newcomer n2 = cluster.newcomer("n2", "10.0.0.12:2380");
         n2.version = "1.5.3-rc1";
 
@@ -137,7 +137,7 @@ class AdmissionsTest {
     }
 
     @Test
-    void theClustersVersionSaysWhoIsTooOldAndTooNewForIt() throws Exception {
+    void clusterVersionLimitsVersionsThatCanJoin() throws Exception {
         Newcomer n2 = cluster.newcomer("n2", "10.0.0.12:2380");
         n2.version = "1.3.0";
         refused(
@@ -157,7 +157,7 @@ class AdmissionsTest {
     }
 
     @Test
-    void aTokenEndsWithTheMemberThatMadeIt() throws Exception {
+    void revokingMemberRevokesItsTokens() throws Exception {
         Newcomer n2 = cluster.newcomer("n2", "10.0.0.12:2380");
         JoinToken others = cluster.token(new Tokens.Wish(Tokens.TTL, 1, null, null, "", "n4", 4));
         JoinToken stolen = cluster.token(new Tokens.Wish(Tokens.TTL, 1, null, null, "", "n3", 3));
@@ -170,7 +170,7 @@ class AdmissionsTest {
     }
 
     @Test
-    void refusesATokenThatIsExpiredRevokedUsedOrUnknown() {
+    void rejectsExpiredRevokedUsedOrUnknownToken() {
         Newcomer n2 = cluster.newcomer("n2", "10.0.0.12:2380");
         JoinToken used = cluster.token();
         cluster.newcomer("n9", "10.0.0.19:2380").join(used);
@@ -197,7 +197,7 @@ class AdmissionsTest {
     }
 
     @Test
-    void aTokenForANameLetsNoOtherIn() {
+    void namedTokenAdmitsOnlyThatName() {
         JoinToken token = cluster.token(new Tokens.Wish(Tokens.TTL, 1, null, "n7", "", ""));
 
         refused(
@@ -208,7 +208,7 @@ class AdmissionsTest {
     }
 
     @Test
-    void slowsGuessesDown() {
+    void rateLimitsWrongTokensPerAddress() {
         JoinToken token = cluster.token();
         JoinToken wrong = new JoinToken(
                 1,
@@ -232,7 +232,7 @@ class AdmissionsTest {
     }
 
     @Test
-    void theSameNewcomerIsAnsweredAgain() throws Exception {
+    void retriedJoinGetsSameMemberId() throws Exception {
         Newcomer n2 = cluster.newcomer("n2", "10.0.0.12:2380");
         JoinToken token = cluster.token();
 
@@ -245,7 +245,7 @@ class AdmissionsTest {
     }
 
     @Test
-    void ofTwoNewcomersOfOneNameAtOnceOneIsLetIn() throws Exception {
+    void admitsOnlyOneOfTwoConcurrentJoinsWithSameName() throws Exception {
         ExecutorService both = Executors.newFixedThreadPool(2);
         try {
             for (int round = 0; round < 10; round++) {
@@ -278,7 +278,7 @@ class AdmissionsTest {
     }
 
     @Test
-    void aMemberThatIsDownDoesNotKeepOthersOutWhileAMajorityStands() {
+    void admitsNodeOnlyWhileQuorumIsReachable() {
         cluster.members.voter(0x12, "n2", "10.0.0.12:2380").voter(0x13, "n3", "10.0.0.13:2380");
         cluster.members.silent(0x12);
         assertThat(cluster.newcomer("n4", "10.0.0.14:2380").join(cluster.token()))
@@ -293,7 +293,7 @@ class AdmissionsTest {
     }
 
     @Test
-    void onlyTheLeaderLetsNodesIn() {
+    void onlyLeaderAdmitsNodes() {
         JoinToken token = cluster.token();
         cluster.leaderId = 0x12;
 
@@ -301,7 +301,7 @@ class AdmissionsTest {
     }
 
     @Test
-    void refusesWhatIsNoRequest() {
+    void rejectsMalformedRequest() {
         JoinToken token = cluster.token();
         refused(() -> cluster.newcomer("n 2", "10.0.0.12:2380").join(token), ExitCode.USAGE, "not well formed: name");
         refused(() -> cluster.newcomer("n2", "10.0.0.12").join(token), ExitCode.USAGE, "not well formed");

@@ -10,7 +10,8 @@ import java.net.Socket;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A link to a server that breaks: the first connection after {@code step} bytes in all, each next one so many later.
+ * A TCP proxy that breaks every connection: the first after {@code step} bytes in total, and each later one after
+ * {@code step} more bytes than the previous one.
  */
 final class BreakingLink implements AutoCloseable {
     private final ServerSocket listening;
@@ -29,7 +30,7 @@ final class BreakingLink implements AutoCloseable {
         return new PeerAddress("127.0.0.1", listening.getLocalPort());
     }
 
-    /** How many connections it has broken. */
+    /** Returns the number of connections broken so far. */
     int broken() {
         return broken.get();
     }
@@ -43,7 +44,7 @@ final class BreakingLink implements AutoCloseable {
                 daemon(() -> pump(client, server, left));
                 daemon(() -> pump(server, client, left));
             } catch (IOException e) {
-                return; // closed
+                return; // the proxy was closed
             }
         }
     }
@@ -56,7 +57,7 @@ final class BreakingLink implements AutoCloseable {
             for (int read = in.read(); read >= 0; read = in.read()) {
                 int rest = left.decrementAndGet();
                 if (rest < 0) {
-                    if (rest == -1) { // and not for the other direction once more
+                    if (rest == -1) { // count each connection once, not once per direction
                         broken.incrementAndGet();
                     }
                     return;
@@ -64,7 +65,7 @@ final class BreakingLink implements AutoCloseable {
                 out.write(read);
             }
         } catch (IOException e) {
-            // the other direction has broken it
+            // the pump for the other direction closed the sockets
         }
     }
 

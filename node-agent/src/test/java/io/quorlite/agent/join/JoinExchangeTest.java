@@ -82,7 +82,7 @@ class JoinExchangeTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"127.0.0.1", "::1", "localhost"})
-    void joinsAtAddressesAndNames(String host) throws Exception {
+    void joinsByIpAddressOrHostName(String host) throws Exception {
         Server server = serve(cluster.security.tls(), 0);
         JoinToken token = tokenFor(new PeerAddress(host, server.port()));
         PkiDirectory directory = new PkiDirectory(folder.resolve("n2"));
@@ -104,7 +104,7 @@ class JoinExchangeTest {
     }
 
     @Test
-    void sendsNothingToAServerOfAnotherAuthority() throws Exception {
+    void sendsNothingToServerWithDifferentCa() throws Exception {
         TestPki other = new TestPki();
         Server intruder = serve(other.identity(other.node(1)).tls(), 0);
         JoinToken token = tokenFor(intruder.address());
@@ -130,9 +130,9 @@ class JoinExchangeTest {
         assertThat(server.requests).isEmpty();
     }
 
-    /** An authority that a company brought has certified them for that very address. */
+    /** A company-provided CA has issued these servers valid certificates for the same address. */
     @Test
-    void sendsNothingToAServerThatIsNoNodeOfTheCluster() throws Exception {
+    void sendsNothingToServerThatIsNotClusterNode() throws Exception {
         ClusterAuthority authority = new AuthorityRecords(cluster.records)
                 .signing(cluster.security.directory().keyEncryptionKey().orElseThrow());
         KeyPair keys = LeafCertificates.newKeys();
@@ -162,7 +162,7 @@ class JoinExchangeTest {
     }
 
     @Test
-    void triesAllEndpointsBeforeItGivesUp() throws Exception {
+    void triesAllEndpointsBeforeFailing() throws Exception {
         Server server = serve(cluster.security.tls(), 0);
         TestPki other = new TestPki();
         Server intruder = serve(other.identity(other.node(1)).tls(), 0);
@@ -176,7 +176,7 @@ class JoinExchangeTest {
     }
 
     @Test
-    void saysOfEachEndpointWhyItIsNotReached() throws Exception {
+    void failsAsUnreachableIfNoEndpointConnects() throws Exception {
         JoinToken token =
                 tokenFor(new PeerAddress("127.0.0.1", FreePorts.drawOne()), new PeerAddress("no.such.host.invalid", 1));
 
@@ -187,7 +187,7 @@ class JoinExchangeTest {
     }
 
     @Test
-    void tellsWhatTheClusterRefused() throws Exception {
+    void reportsClustersRejection() throws Exception {
         Server server = serve(cluster.security.tls(), 0);
         JoinToken token = tokenFor(server.address());
         cluster.newcomer("n9", "10.0.0.19:2380").join(token);
@@ -199,7 +199,7 @@ class JoinExchangeTest {
     }
 
     @Test
-    void asksAgainWhenTheAnswerWasLost() throws Exception {
+    void retriesAfterLostResponse() throws Exception {
         Server server = serve(cluster.security.tls(), 2);
         JoinToken token = tokenFor(server.address());
 
@@ -210,9 +210,9 @@ class JoinExchangeTest {
         assertThat(cluster.admissions.tokens().get(token.id()).uses()).hasSize(1);
     }
 
-    /** As when dozens of nodes join at once. */
+    /** Members report that they are busy if dozens of nodes join at once. */
     @Test
-    void asksAgainWhereAMemberIsBusy() throws Exception {
+    void retriesIfMemberIsBusy() throws Exception {
         Server server = serve(cluster.security.tls(), 0);
         server.timesBusy.set(2);
         JoinToken token = tokenFor(server.address());
@@ -224,7 +224,7 @@ class JoinExchangeTest {
 
     @Test
     @Full
-    void comesThroughWhereverTheConnectionBreaks() throws Exception {
+    void eventuallyJoinsWhereverConnectionBreaks() throws Exception {
         Server server = serve(cluster.security.tls(), 0);
         try (BreakingLink link = new BreakingLink(server.port(), 700)) {
             JoinToken token = tokenFor(link.address());
@@ -251,12 +251,12 @@ class JoinExchangeTest {
 
     @Test
     @Full
-    void doesNotCallAnUnknownOutcomeAFailure() throws Exception {
+    void reportsUnknownOutcomeIfAllResponsesAreLost() throws Exception {
         Server server = serve(cluster.security.tls(), Integer.MAX_VALUE);
         JoinToken token = tokenFor(server.address());
 
-        // It asks until its time is over, so that is short; a busy machine may need longer to come to the server at
-        // all.
+        // The exchange retries until its timeout, so start with a short one and double it if a slow machine never
+        // reached the server.
         Refusal refusal;
         Duration time = Duration.ofSeconds(1);
         do {
@@ -268,9 +268,9 @@ class JoinExchangeTest {
         assertThat(refusal.exitCode()).isEqualTo(ExitCode.TIMEOUT);
     }
 
-    /** A host whose clock is ahead takes every token for an old one: the cluster knows better. */
+    /** To a host whose clock is ahead every token looks expired, so the cluster's clock must decide. */
     @Test
-    void isToldOfItsClockAndNotOfItsToken() throws Exception {
+    void reportsClockSkewInsteadOfExpiredToken() throws Exception {
         Server server = serve(cluster.security.tls(), 0);
         JoinToken token = tokenFor(server.address());
         n2.clockAheadMillis = Duration.ofDays(2).toMillis();
@@ -283,7 +283,7 @@ class JoinExchangeTest {
     }
 
     @Test
-    void saysThatATokenHasExpiredWhereNobodyCanBeAsked() {
+    void reportsExpiredTokenIfNoMemberIsReachable() {
         JoinToken token = tokenFor(new PeerAddress("127.0.0.1", 1));
         JoinExchange later = new JoinExchange(token, () -> token.expires().plusSeconds(840), reached::add);
 
@@ -309,7 +309,7 @@ class JoinExchangeTest {
         });
     }
 
-    /** Accepts connections and says nothing. */
+    /** Returns the port of a server that accepts connections but never responds. */
     private int silentPort() throws IOException {
         Server silent = new Server(new ServerSocket(0, 10, InetAddress.getLoopbackAddress()), 0);
         servers.add(silent);
@@ -330,7 +330,7 @@ class JoinExchangeTest {
         return server;
     }
 
-    /** The admin port of a member, as far as joining needs it; loses its first answers. */
+    /** A minimal admin server that handles only join requests and can drop its first responses. */
     private final class Server {
         final List<String> requests = new CopyOnWriteArrayList<>();
         final AtomicInteger answersToLose;
@@ -355,7 +355,7 @@ class JoinExchangeTest {
                 try (SSLSocket socket = (SSLSocket) listening.accept()) {
                     serve(socket);
                 } catch (IOException e) {
-                    // this connection came to nothing; the next one may
+                    // this connection failed; accept the next one
                 }
             }
         }

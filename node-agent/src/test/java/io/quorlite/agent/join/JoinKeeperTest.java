@@ -45,7 +45,7 @@ class JoinKeeperTest {
     }
 
     @Test
-    void addsANewcomerWithoutAVote() {
+    void addsJoiningNodeAsLearner() {
         n2.join(token);
 
         keeper.look();
@@ -56,13 +56,13 @@ class JoinKeeperTest {
     }
 
     @Test
-    void triesAgainWithOneThatDoesNotAnswerYet() {
+    void retriesAddingLearnerWithBackoff() {
         n2.join(token);
         cluster.members.failNext(DatastoreException.Kind.MEMBERSHIP);
         cluster.members.failNext(DatastoreException.Kind.OVERLOADED);
 
         keeper.look();
-        keeper.look(); // too early
+        keeper.look(); // still within the backoff
         assertThat(cluster.members.all()).hasSize(1);
         cluster.now.pass(Duration.ofSeconds(1));
         keeper.look();
@@ -74,7 +74,7 @@ class JoinKeeperTest {
     }
 
     @Test
-    void takesBackEverythingOfANewcomerThatDidNotComeInTime() {
+    void rollsBackJoinAfterDeadline() {
         long id = n2.join(token).invitation().memberId();
         keeper.look();
         assertThat(cluster.members.all()).hasSize(2);
@@ -92,7 +92,7 @@ class JoinKeeperTest {
     }
 
     @Test
-    void theSameTokenServesAgainAfterThatWithANewMemberId() {
+    void tokenIsReusableAfterRollbackWithNewMemberId() {
         JoinGrant first = n2.join(token);
         keeper.look();
         cluster.now.pass(LATER);
@@ -106,7 +106,7 @@ class JoinKeeperTest {
     }
 
     @Test
-    void takesBackAnAdmissionThatNeverReachedTheGroup() {
+    void rollsBackJoinThatNeverReachedRaftGroup() {
         long id = n2.join(token).invitation().memberId();
         cluster.now.pass(LATER);
 
@@ -116,7 +116,7 @@ class JoinKeeperTest {
     }
 
     @Test
-    void leavesANewcomerAloneThatHasItsRole() {
+    void completesJoinOnceNodeHasRole() {
         long id = n2.join(token).invitation().memberId();
         cluster.records
                 .commit(SystemTxn.put(
@@ -134,7 +134,7 @@ class JoinKeeperTest {
     }
 
     @Test
-    void isTheLeadersAffair() {
+    void doesNothingOnFollower() {
         n2.join(token);
         keeper.look();
         cluster.now.pass(LATER);

@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A group whose changes are committed at once; that of a learner ends, as the real one does, only when it has answered.
- * Thread-safe.
+ * An in-memory membership whose changes commit immediately. Adding a learner can be made to fail, as it does in a real
+ * cluster if the learner does not respond. Thread-safe.
  */
 public final class MemoryMembers implements ClusterMembers {
     private final List<Member> members = new ArrayList<>();

@@ -23,7 +23,7 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 
-/** A cluster of one member, n1, that lets newcomers in. */
+/** An in-memory single-node cluster (n1) that admits joining nodes. */
 final class TestCluster implements ClusterState {
     static final long N1 = 0x11;
     static final long DATABASE_BYTES = 100L << 20;
@@ -68,7 +68,7 @@ final class TestCluster implements ClusterState {
         return DATABASE_BYTES;
     }
 
-    /** Members are told by a record. */
+    /** Sets the cluster version through its system record. */
     void version(String cluster) {
         records.commit(SystemTxn.put("version/cluster", Bytes.utf8(cluster))).join();
         version.changed();
@@ -82,7 +82,7 @@ final class TestCluster implements ClusterState {
         return admissions.tokens().create(wish, List.of(new PeerAddress("127.0.0.1", 2382)));
     }
 
-    /** A newcomer with everything in order. */
+    /** Creates a joining node that meets all preconditions. */
     Newcomer newcomer(String name, String address) {
         return new Newcomer(name, address);
     }

@@ -28,7 +28,7 @@ class ExportedFileTest {
     Path folder;
 
     @Test
-    void itsOwnFilesAreReplacedUntilSomebodyChangesThem() throws IOException {
+    void replacesGeneratedFilesUnlessEdited() throws IOException {
         for (String name : RESOURCES) {
             ExportedFile file = ExportedFile.ofResource(name);
             file.requireReplaceable(folder);
@@ -45,7 +45,7 @@ class ExportedFileTest {
     }
 
     @Test
-    void othersFilesAreLeftAlone() throws IOException {
+    void refusesToReplaceForeignFiles() throws IOException {
         ExportedFile file = ExportedFile.ofResource(RESOURCES.get(0));
         Path there = Files.writeString(folder.resolve(file.name()), "groups: []\n");
         assertThatThrownBy(() -> file.requireReplaceable(folder)).isInstanceOf(Refusal.class);
@@ -56,7 +56,7 @@ class ExportedFileTest {
     }
 
     @Test
-    void theDashboardIsJson() throws IOException {
+    void dashboardIsValidJson() throws IOException {
         Map<?, ?> dashboard =
                 Json.read(ExportedFile.ofResource(RESOURCES.get(1)).content(), Map.class);
 
@@ -64,9 +64,9 @@ class ExportedFileTest {
         assertThat((List<?>) dashboard.get("panels")).isNotEmpty();
     }
 
-    /** What must fire and what must not is in the resource. */
+    /** The resource {@code rules-test.yml} specifies which alerts must and must not fire. */
     @Test
-    void rulesTellWhatIsWrongAndNothingElse() throws Exception {
+    void alertRulesFireOnlyWhenExpected() throws Exception {
         Optional<Path> promtool = Prometheus.program("promtool");
         assumeTrue(promtool.isPresent(), Prometheus.MISSING);
         ExportedFile.ofResource(RESOURCES.get(0)).write(folder);

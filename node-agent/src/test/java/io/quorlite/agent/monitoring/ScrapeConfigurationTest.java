@@ -21,7 +21,7 @@ class ScrapeConfigurationTest {
     }
 
     @Test
-    void nodesAreOneJobThatEtcdsRulesSelect() {
+    void scrapesAllNodesInOneJobWithEtcdPrefix() {
         Tls tls = new Tls(Path.of("/pki/ca.crt"), Path.of("/pki/admin.crt"), Path.of("/pki/admin.key"));
         ScrapeConfiguration configuration = new ScrapeConfiguration(
                 "c1", List.of(new Target("h1:2382", "n1"), new Target("[::1]:2382", "n2")), tls);
@@ -49,7 +49,7 @@ class ScrapeConfigurationTest {
     }
 
     @Test
-    void namesStayNames() {
+    void quotesSpecialCharactersInNames() {
         String name = "n\"1': {a: b} # ${HOME}\n- job_name: x\u2028\u0007 é\\";
         ScrapeConfiguration configuration = new ScrapeConfiguration(name, List.of(new Target("h:1", name)), null);
 

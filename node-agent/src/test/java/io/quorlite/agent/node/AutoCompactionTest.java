@@ -21,7 +21,7 @@ class AutoCompactionTest {
     Path directory;
 
     @Test
-    void compactsOnceItIsAskedTo() throws Exception {
+    void compactsAfterRetentionIsSet() throws Exception {
         try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(directory));
                 AutoCompaction compaction = AutoCompaction.start(store, HistoryRetention.ALL)) {
             for (int i = 0; i < 10; i++) {

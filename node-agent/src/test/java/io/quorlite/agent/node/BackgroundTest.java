@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Which process is a directory's node, and who may start one. */
+/** Tests how a data directory's node process is identified, and which user may start it. */
 @RealTime
 final class BackgroundTest {
     @TempDir
@@ -35,9 +35,9 @@ final class BackgroundTest {
         Files.writeString(folder.pid(), ProcessHandle.current().pid() + "\n");
     }
 
-    /** This very process is another Java program whose number a killed node's file holds. */
+    /** The test's own JVM stands in for another Java program that has reused a killed node's PID. */
     @Test
-    void aNumberThatWasLeftBehindIsNobodys() throws IOException {
+    void ignoresStalePidFile() throws IOException {
         assertThat(background.process()).isEmpty();
 
         Files.createFile(directory.resolve("lock"));
@@ -47,7 +47,7 @@ final class BackgroundTest {
     }
 
     @Test
-    void whoeverHoldsTheLockIsTheNode() throws IOException {
+    void identifiesNodeByDirectoryLock() throws IOException {
         try (DirectoryLock unused = DirectoryLock.take(directory)) {
             assertThat(background.process()).contains(ProcessHandle.current());
         }
@@ -55,7 +55,7 @@ final class BackgroundTest {
     }
 
     @Test
-    void whoWaitsForALockOrHasAnotherFilesDoesNotHoldIt() {
+    void lockLineMatchesOnlyHolderOfSameFile() {
         assertThat(DirectoryHolder.isLock("1: POSIX  ADVISORY  WRITE 4711 fe:00:99 0 EOF", 4711, ":99"))
                 .isTrue();
         assertThat(DirectoryHolder.isLock("1: -> POSIX  ADVISORY  WRITE 4711 fe:00:99 0 EOF", 4711, ":99"))
@@ -67,7 +67,7 @@ final class BackgroundTest {
     }
 
     @Test
-    void onlyItsOwnerStartsANode() throws IOException {
+    void onlyDataOwnerMayStartNode() throws IOException {
         Path identity = Files.createFile(directory.resolve("identity"));
         DirectoryOwner.require(folder);
 
@@ -79,9 +79,9 @@ final class BackgroundTest {
                 .hasMessageContaining("4711's");
     }
 
-    /** An earlier start's words are no help, and those of a refusal are all that is needed. */
+    /** Output of earlier starts is omitted, and for a known error only the final message is shown. */
     @Test
-    void aStartThatFailsIsToldInItsOwnWords() throws Exception {
+    void failedStartReportsProcessErrorMessage() throws Exception {
         Files.writeString(folder.log(), "2026-01-01T00:00:00.000Z INFO  Node an earlier one\n");
 
         assertThat(failedStart("echo 'The node did not start: port 1 is taken.'; echo 'give another'; exit 1"))

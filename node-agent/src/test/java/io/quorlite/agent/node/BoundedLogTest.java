@@ -20,9 +20,9 @@ final class BoundedLogTest {
     @TempDir
     private Path directory = Path.of("");
 
-    /** Through one descriptor, as a process does that was started with it. */
+    /** Writes through one open descriptor, like a process whose standard error was redirected to the log. */
     @Test
-    void aLogTakesTwiceItsBoundHoweverMuchIsWritten() throws IOException {
+    void rotationLimitsBothFilesAndLosesNoLines() throws IOException {
         Path log = directory.resolve("node.log");
         BoundedLog bounded = new BoundedLog(log, BYTES_MAX);
         try (OutputStream out = Files.newOutputStream(log, CREATE, APPEND)) {
@@ -43,9 +43,9 @@ final class BoundedLogTest {
                         .collect(Collectors.joining()));
     }
 
-    /** As on a full disk: there is nowhere to put it, and its bound and its last words count all the more. */
+    /** Simulates a full disk, on which the size limit and the last lines matter most. */
     @Test
-    void aLogThatCannotBeCopiedStaysInBoundsAndKeepsItsEnd() throws IOException {
+    void truncatesLogAndKeepsTailIfCopyFails() throws IOException {
         Files.createDirectory(directory.resolve("node.log.1"));
         Path log = directory.resolve("node.log");
         BoundedLog bounded = new BoundedLog(log, BYTES_MAX);
@@ -63,7 +63,7 @@ final class BoundedLogTest {
     }
 
     @Test
-    void ofALogThatHadNoBoundTheEndIsKept() throws IOException {
+    void copiesOnlyTailOfOversizedLog() throws IOException {
         Path log = Files.writeString(directory.resolve("node.log"), "old\n".repeat(10_000) + "new\n");
 
         new BoundedLog(log, BYTES_MAX).wrote();
@@ -75,7 +75,7 @@ final class BoundedLogTest {
     }
 
     @Test
-    void theLogOfAProcessInTheForegroundIsNotItsOwn() throws IOException {
+    void doesNotRotateLogThatIsNotStandardError() throws IOException {
         Path log = Files.createFile(directory.resolve("node.log"));
 
         assertThat(BoundedLog.ofStandardError(log)).isEmpty();

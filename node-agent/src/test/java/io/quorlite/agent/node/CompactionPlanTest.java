@@ -9,7 +9,7 @@ class CompactionPlanTest {
     private static final long MINUTE = Duration.ofMinutes(1).toNanos();
 
     @Test
-    void keepsSoMuchTime() {
+    void retainsConfiguredDuration() {
         CompactionPlan plan = new CompactionPlan(new HistoryRetention(Duration.ofMinutes(30), 0));
         assertThat(plan.look()).isEqualTo(Duration.ofMinutes(3));
 
@@ -18,18 +18,18 @@ class CompactionPlanTest {
         }
         assertThat(plan.due(30 * MINUTE, 200)).isEqualTo(100);
         assertThat(plan.due(33 * MINUTE, 201)).isEqualTo(103);
-        // looks were missed: the newest that is old enough
+        // after missed polls, compact to the newest sample that is old enough
         assertThat(plan.due(50 * MINUTE, 202)).isEqualTo(118);
     }
 
     @Test
-    void looksSeveralTimesAnHourWhereMuchIsKept() {
+    void pollsTenTimesAnHourForLongRetention() {
         assertThat(new CompactionPlan(new HistoryRetention(Duration.ofDays(30), 0)).look())
                 .isEqualTo(Duration.ofMinutes(6));
     }
 
     @Test
-    void keepsSoManyRevisions() {
+    void retainsConfiguredRevisionCount() {
         CompactionPlan plan = new CompactionPlan(new HistoryRetention(Duration.ZERO, 1_000));
 
         assertThat(plan.due(0, 1_500)).isEqualTo(500);

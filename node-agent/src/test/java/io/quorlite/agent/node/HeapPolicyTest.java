@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** The policy against a model of the serial collector of JDK 25, which grows the old generation instead of collecting it. Sizes are in MiB. */
+/**
+ * Tests the policy against a model of the serial collector of JDK 25, which grows the old generation instead of
+ * collecting it. Sizes are in MiB.
+ */
 class HeapPolicyTest {
     private static final long MIB = 1 << 20;
     private static final long YOUNG_BUSY = 200;

@@ -9,7 +9,7 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** What strangers bring into the log is text in a line, and no more than that. */
+/** Tests that untrusted text cannot forge log lines or inject terminal escape sequences. */
 final class LogLineTest {
     private static final String FORGED = "2026-01-01T00:00:00.000Z INFO  Node all is well";
 
@@ -24,21 +24,21 @@ final class LogLineTest {
     }
 
     @Test
-    void ordinaryTextIsLoggedAsItIs() {
+    void logsOrdinaryTextUnchanged() {
         assertThat(logged("übrig: „n1“ … 10 %\tgood", null))
                 .matches(
                         "\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d\\.\\d{3}Z WARN  Some übrig: „n1“ … 10 %\tgood so\n");
     }
 
     @Test
-    void nothingInAMessageBeginsALineOrTalksToATerminal() {
+    void escapesLineBreaksAndControlCharactersInMessage() {
         assertThat(logged("GET /\u001b[2J\r\n" + FORGED + "\u202e", null))
                 .endsWith("GET /\\u001b[2J\\u000d\\u000a" + FORGED + "\\u202e so\n")
                 .containsOnlyOnce("\n");
     }
 
     @Test
-    void norDoesTheMessageOfAFailure() {
+    void sanitizesExceptionMessages() {
         Exception failure = new IllegalStateException("outer", new IOException("no \u001b[31mroute\n" + FORGED));
 
         assertThat(logged("failed", failure).lines().skip(1))
@@ -48,7 +48,7 @@ final class LogLineTest {
     }
 
     @Test
-    void aMessageHasAnEnd() {
+    void truncatesLongMessage() {
         assertThat(logged("x".repeat(1_000_000), null))
                 .hasSizeBetween(LogText.MESSAGE_LENGTH_MAX, LogText.MESSAGE_LENGTH_MAX + 100);
     }

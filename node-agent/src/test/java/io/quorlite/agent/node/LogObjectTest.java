@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.slf4j.event.KeyValuePair;
 
-/** What programs read of the log is what was said, whoever said it. */
+/** Tests that the JSON log preserves messages exactly, including untrusted text. */
 final class LogObjectTest {
     private static final String STRANGE =
             "GET /\u001b[2J\r\n{\"level\":\"INFO\"}\u202e \ud83d\ude00 \ud800 \"\\ übrig\t";
@@ -40,7 +40,7 @@ final class LogObjectTest {
     }
 
     @Test
-    void aLineTellsWhoseItIsAndWhatItSays() {
+    void lineContainsOriginMessageAndKeyValuePairs() {
         layout.origin("n1", "c1f2");
 
         JsonObject line = read(logged(
@@ -58,7 +58,7 @@ final class LogObjectTest {
     }
 
     @Test
-    void whatAMessageNamesIsAField() {
+    void namedPlaceholderBecomesField() {
         JsonObject line = read(logged("{} became leader term={} by={}", new Object[] {"a={}", 7L, "level={}"}, null));
 
         assertThat(line.get("message").getAsString()).isEqualTo("a={} became leader term=7 by=level={}");
@@ -68,7 +68,7 @@ final class LogObjectTest {
     }
 
     @Test
-    void textStaysTextAndTellsATerminalNothing() {
+    void escapesControlCharactersLosslessly() {
         String line = logged(STRANGE, null, new KeyValuePair("member", STRANGE), new KeyValuePair("level", "none"));
 
         assertThat(line).doesNotContain("\u001b", "\r", "\u202e");
@@ -78,14 +78,14 @@ final class LogObjectTest {
     }
 
     @Test
-    void aFailureBringsItsStack() {
+    void includesStackTraceOfException() {
         JsonObject line = read(logged("failed", new IllegalStateException("outer", new IOException("inner"))));
 
         assertThat(line.get("stack").getAsString().lines()).first().isEqualTo("java.io.IOException: inner");
     }
 
     @Test
-    void aPersonReadsItAsText() {
+    void convertsJsonLineToReadableText() {
         assertThat(LogObject.text(logged("all is well", null))).endsWith("Z WARN all is well");
         assertThat(LogObject.text(logged("The port is used.\nTake another.", null, new KeyValuePair("exitCode", 1))))
                 .isEqualTo("The port is used.\nTake another.");

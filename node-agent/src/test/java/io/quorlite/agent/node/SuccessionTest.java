@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What proves to a member of an old cluster that it is over, and what does not. */
+/** Tests which evidence proves that a cluster was replaced by {@code recover force-single}. */
 @RealTime
 class SuccessionTest {
     private static final long NEW_CLUSTER = 0x77;
@@ -45,7 +45,7 @@ class SuccessionTest {
         }
     }
 
-    /** The old cluster as n2 knows it: n1 listens at its address, with these credentials. */
+    /** Returns the old cluster's peers as n2 knows them, with a server at n1's address that presents {@code shown}. */
     private Peers peers(TestPki of, Credentials shown, @Nullable String adminOfN3) throws IOException {
         SSLServerSocket server =
                 (SSLServerSocket) AdminServer.context(of.identity(shown).tls())
@@ -79,7 +79,7 @@ class SuccessionTest {
     }
 
     @Test
-    void aMemberThatAnswersAsItselfInAnotherClusterIsTheProof() throws Exception {
+    void detectsPeerWithSameMemberIdInNewCluster() throws Exception {
         Peers peers = peers(pki, issued(LeafIdentity.node(NEW_CLUSTER, N1, "n1")), null);
 
         assertThat(succession.find(peers))
@@ -87,7 +87,7 @@ class SuccessionTest {
     }
 
     @Test
-    void nobodyElseProvesAnything() throws Exception {
+    void ignoresSameClusterOtherMemberClientOrForeignCa() throws Exception {
         assertThat(succession.find(peers(pki, pki.node(N1), null)))
                 .as("it is still of this cluster")
                 .isEmpty();
@@ -106,7 +106,7 @@ class SuccessionTest {
     }
 
     @Test
-    void aClusterThatHasALeaderIsNotOver() throws Exception {
+    void ignoresSuccessorWhileOldClusterHasLeader() throws Exception {
         PeerAddress admin = new PeerAddress("127.0.0.1", FreePorts.drawOne());
         AdminServer n3 = new AdminServer(
                 new Routes().add("GET", "/v1/node", Caller.Access.READ, request -> following(LeafIdentity.hex(4))));

@@ -41,7 +41,7 @@ class AuthorityRotationTest {
     private KeyEncryptionKey kek;
     private SpkiPin old;
 
-    /** A member whose looks at what is due are made by hand. */
+    /** A member whose renewal checks the test triggers manually. */
     private static final class Node {
         final PkiDirectory directory;
         final ReloadingIdentity identity;
@@ -111,7 +111,7 @@ class AuthorityRotationTest {
     }
 
     @Test
-    void replacesTheAuthorityWhileEverybodyBelievesEverybody() throws Exception {
+    void rotatesCaWhileAllMembersTrustEachOther() throws Exception {
         rotation.start(null, TestPki.CLUSTER, Duration.ZERO);
         SpkiPin next = SpkiPin.parse(rotation.progress().orElseThrow().to());
         assertThat(rotation.progress().orElseThrow().waitingFor()).containsExactly("n1", "n2", "n3");
@@ -152,9 +152,9 @@ class AuthorityRotationTest {
                 .allSatisfy(one -> assertThat(one.issuer()).isEqualTo(next.toString()));
     }
 
-    /** Its next regular look may be minutes away, and all wait for it. */
+    /** The member's next periodic check may be minutes away, and the rotation waits for it. */
     @Test
-    void aMemberThatCouldNotTellTriesAgainSoon() throws Exception {
+    void memberRetriesSoonAfterFailingToPublishCertificate() throws Exception {
         Node third = nodes.get(2);
         String told = NodeCertificate.RECORDS + LeafIdentity.hex(3);
         records.commit(new SystemTxn(List.of(), List.of(new SystemTxn.Change(told, null))))
@@ -183,7 +183,7 @@ class AuthorityRotationTest {
     }
 
     @Test
-    void replacesAnAuthorityThatHasExpiredToo() throws Exception {
+    void rotatesExpiredCa() throws Exception {
         now.pass(ClusterAuthority.LIFETIME.plus(Duration.ofDays(1)));
         look();
 
@@ -202,7 +202,7 @@ class AuthorityRotationTest {
     }
 
     @Test
-    void everyMemberHasCertificatesForClientsThatAreRevokedWithIt() throws Exception {
+    void revokingMemberRevokesItsClientCertificate() throws Exception {
         DenyList denyList = new DenyList();
         denyList.follow(records);
         X509Certificate mine = client(nodes.get(1));
@@ -220,7 +220,7 @@ class AuthorityRotationTest {
     }
 
     @Test
-    void keepsTheOldOneForAsLongAsWasAsked() throws Exception {
+    void keepsOldCaForGracePeriod() throws Exception {
         rotation.start(null, TestPki.CLUSTER, Duration.ofHours(1));
         for (int i = 0; i < 3; i++) {
             look();
@@ -254,7 +254,7 @@ class AuthorityRotationTest {
     }
 
     @Test
-    void isUndoneBeforeAnythingWasReissued() throws Exception {
+    void undoBeforeReissueRestoresOldCa() throws Exception {
         rotation.start(null, TestPki.CLUSTER, Duration.ZERO);
         look();
 
@@ -268,7 +268,7 @@ class AuthorityRotationTest {
     }
 
     @Test
-    void isUndoneWhenEverythingWasReissued() throws Exception {
+    void undoAfterReissueRestoresOldCa() throws Exception {
         rotation.start(null, TestPki.CLUSTER, Duration.ofHours(1));
         look();
         rotation.look();
@@ -292,7 +292,7 @@ class AuthorityRotationTest {
     }
 
     @Test
-    void isOneAtATime() throws Exception {
+    void rejectsSecondRotationAndUndoWithoutRotation() throws Exception {
         assertThatThrownBy(rotation::undo).isInstanceOf(IllegalStateException.class);
         rotation.start(null, TestPki.CLUSTER, Duration.ZERO);
 
@@ -301,9 +301,9 @@ class AuthorityRotationTest {
                 .hasMessageContaining("being replaced already");
     }
 
-    /** It has the key that all had, and a copy of the records from any later time. */
+    /** The removed member has the old key-encryption key and access to all later system records. */
     @Test
-    void whoWasRemovedOpensTheKeyOfNoAuthorityMadeSince() throws Exception {
+    void removedMemberCannotDecryptKeyOfLaterCa() throws Exception {
         Node removed = nodes.remove(2);
         members.count = 2;
         SealingKeys its = new SealingKeys(removed.directory, records);
@@ -332,9 +332,9 @@ class AuthorityRotationTest {
                         .containsExactly(next));
     }
 
-    /** Which holds the replacement up until it is removed. */
+    /** The revoked member therefore blocks the rotation until it is removed. */
     @Test
-    void whoWasRevokedIsGivenNoNewKeyEither() throws Exception {
+    void revokedMemberGetsNoKeyShare() throws Exception {
         SealingKeys its = new SealingKeys(nodes.get(2).directory, records);
         new Revocations(records, now).revokeMember(3, "stolen");
 
@@ -347,7 +347,7 @@ class AuthorityRotationTest {
     }
 
     @Test
-    void goesOnWhereMembersAreRestartedAtEachStep() throws Exception {
+    void completesIfMembersRestartAtEachStep() throws Exception {
         rotation.start(null, TestPki.CLUSTER, Duration.ZERO);
         for (int step = 0; step < 4; step++) {
             for (int i = 0; i < nodes.size(); i++) {
@@ -365,9 +365,12 @@ class AuthorityRotationTest {
         });
     }
 
-    /** Its share was made for the key of the certificate before, as a newcomer has none. */
+    /**
+     * The member's key share was made for its previous certificate, so like a newly joined member it has no usable
+     * share.
+     */
     @Test
-    void waitsForAMemberUntilItHasTheNewKey() throws Exception {
+    void waitsUntilMemberHasNewKeyEncryptionKey() throws Exception {
         rotation.start(null, TestPki.CLUSTER, Duration.ZERO);
         Node another = nodes.get(2);
         certify(another.directory, 3);
@@ -386,7 +389,7 @@ class AuthorityRotationTest {
     }
 
     @Test
-    void aMemberOfAnOlderVersionIsNotLockedOut() throws Exception {
+    void reusesKeyEncryptionKeyIfMemberRunsOlderVersion() throws Exception {
         NodeCertificate told = NodeCertificate.find(records, 3).orElseThrow();
         NodeCertificate asBefore = new NodeCertificate(
                 told.memberId(),
@@ -407,7 +410,7 @@ class AuthorityRotationTest {
         assertThat(authorities.isOpenedBy(kek)).as("by the key that it has").isTrue();
     }
 
-    /** Members that are there; nothing is changed about them here. */
+    /** A fixed list of members that does not support membership changes. */
     private static final class Three implements ClusterMembers {
         private long count = 3;
 

@@ -23,7 +23,7 @@ class CertificateChecksTest {
         return new PeerIdentityCheck(() -> TestPki.CLUSTER, denyList, members, at);
     }
 
-    /** As the member does once it shows the certificate. */
+    /** Publishes a member's certificate record, as the member does once it uses the certificate. */
     private void told(long memberId, Credentials shown) {
         ReloadingIdentity identity = pki.identity(shown);
         records.commit(new SystemTxn(
@@ -40,12 +40,12 @@ class CertificateChecksTest {
     }
 
     @Test
-    void letsAMemberThrough() {
+    void acceptsMemberCertificate() {
         assertThat(peers.refusal(pki.node(7).certificate(), 7)).isNull();
     }
 
     @Test
-    void refusesAPeerThatIsNotWhoItSaysItIs() {
+    void rejectsPeerWithWrongMemberClusterOrRole() {
         Credentials otherCluster = pki.issue(LeafIdentity.node(5, 7, "n7"), Duration.ofDays(1), Instant.now());
 
         assertThat(peers.refusal(pki.node(7).certificate(), 8)).contains("0000000000000007", "0000000000000008");
@@ -55,7 +55,7 @@ class CertificateChecksTest {
     }
 
     @Test
-    void refusesWhatWasRevokedFromThenOn() {
+    void rejectsCertificateAfterRevocation() {
         Credentials node = pki.node(7);
         denyList.follow(records);
         assertThat(peers.refusal(node.certificate(), 7)).isNull();
@@ -68,7 +68,7 @@ class CertificateChecksTest {
     }
 
     @Test
-    void refusesAMemberThatWasRevokedWhateverCertificateItHas() {
+    void rejectsRevokedMemberWithAnyCertificate() {
         records.commit(SystemTxn.put(DenyList.RECORDS + DenyList.MEMBER + LeafIdentity.hex(7), Bytes.utf8("{}")))
                 .join();
         denyList.follow(records);
@@ -78,7 +78,7 @@ class CertificateChecksTest {
     }
 
     @Test
-    void aConnectionOutlivesItsCertificateButNotForLong() {
+    void connectionOutlivesCertificateByOneHour() {
         Credentials node = pki.issue(
                 LeafIdentity.node(TestPki.CLUSTER, 7, "n7"),
                 Duration.ofMinutes(2),
@@ -92,7 +92,7 @@ class CertificateChecksTest {
     }
 
     @Test
-    void theNewestCertificateOfAMemberCountsBeyondItsDatesAndNoOther() {
+    void acceptsOnlyMembersLatestCertificateOutsideValidity() {
         members.follow(records);
         Credentials before = nodeSince(7, Duration.ofDays(700));
         Credentials newest = nodeSince(7, Duration.ofDays(400));
@@ -120,7 +120,7 @@ class CertificateChecksTest {
     }
 
     @Test
-    void whatRevokesAMemberOutlivesItsCertificates() {
+    void memberRevocationOutlivesItsCertificates() {
         members.follow(records);
         denyList.follow(records);
         Credentials newest = nodeSince(7, Duration.ofDays(400));
@@ -142,7 +142,7 @@ class CertificateChecksTest {
     }
 
     @Test
-    void aConnectionThatAnOldCertificateBeganIsNotCutByItsRenewal() {
+    void renewalKeepsConnectionWithOldCertificateForAnHour() {
         members.follow(records);
         Credentials old = nodeSince(7, Duration.ofDays(400));
         told(7, old);
@@ -156,9 +156,9 @@ class CertificateChecksTest {
                 .contains("there is a newer one");
     }
 
-    /** What a version wrote that did not tell the start of a certificate. */
+    /** Older versions published the record without the certificate's start time. */
     @Test
-    void knowsTheNewestFromWhatAnOlderVersionTold() {
+    void identifiesLatestCertificateFromOlderVersionsRecord() {
         members.follow(records);
         Credentials before = nodeSince(7, Duration.ofDays(700));
         Credentials newest = nodeSince(7, Duration.ofDays(400));
@@ -175,7 +175,7 @@ class CertificateChecksTest {
     }
 
     @Test
-    void theEtcdPortTakesEveryRoleAndTheAdminPortNotClients() {
+    void etcdPortAcceptsAllRolesAndAdminPortRejectsClients() {
         CertificateCheck etcd = ClientCheck.etcd(() -> TestPki.CLUSTER, denyList, clock);
         CertificateCheck admin = ClientCheck.admin(() -> TestPki.CLUSTER, denyList, clock);
         Credentials operator =

@@ -26,7 +26,7 @@ class CertificatesTest {
     Path folder;
 
     @Test
-    void aNodesCertificateSaysWhoItIsAndWhereItIsReached() throws Exception {
+    void nodeCertificateContainsIdentityAndHosts() throws Exception {
         TestPki pki = new TestPki();
         X509Certificate certificate = pki.node(7).certificate();
 
@@ -45,7 +45,7 @@ class CertificatesTest {
     }
 
     @Test
-    void clientsAndAdministratorsMayNotServe() throws Exception {
+    void clientCertificateAllowsOnlyClientAuth() throws Exception {
         TestPki pki = new TestPki();
         X509Certificate client = pki.client().certificate();
 
@@ -54,7 +54,7 @@ class CertificatesTest {
     }
 
     @Test
-    void isValidALittleEarlierThanNowAndNoLongerThanItsAuthority() {
+    void certificateIsBackdatedAndExpiresWithCaAtLatest() {
         TestPki pki = new TestPki(now);
 
         Credentials issued = pki.issue(LeafIdentity.admin(1, "root"), Duration.ofDays(20_000), now);
@@ -65,7 +65,7 @@ class CertificatesTest {
     }
 
     @Test
-    void refusesNamesThatWouldSpoilACertificate() {
+    void rejectsInvalidHostAndHolderNames() {
         for (String host : List.of("", "a b", "n1_x", "-a", "a..b", "*.example", "n1:2380", "a/b")) {
             assertThatThrownBy(() -> LeafCertificates.normalHost(host)).isInstanceOf(IllegalArgumentException.class);
         }
@@ -77,7 +77,7 @@ class CertificatesTest {
     }
 
     @Test
-    void takesTheKeyOfARequestWhoseSenderHasIt() throws Exception {
+    void extractsKeyFromSelfSignedRequest() throws Exception {
         KeyPair keys = LeafCertificates.newKeys();
 
         assertThat(CertificateRequests.verifiedKey(CertificateRequests.create(keys, "n1")))
@@ -85,7 +85,7 @@ class CertificatesTest {
     }
 
     @Test
-    void refusesRequestsThatProveNothing() throws Exception {
+    void rejectsForgedOrMalformedRequests() throws Exception {
         KeyPair mine = LeafCertificates.newKeys();
         KeyPair another =
                 new KeyPair(mine.getPublic(), LeafCertificates.newKeys().getPrivate());
@@ -100,7 +100,7 @@ class CertificatesTest {
     }
 
     @Test
-    void takesAnAuthorityThatTheUserBringsAlsoOneBelowAnother() throws Exception {
+    void acceptsUserProvidedRootOrIntermediateCa() throws Exception {
         openssl("req -x509 -newkey rsa:2048 -nodes -keyout root.key -out root.crt -days 30 -subj /CN=root");
         openssl("req -newkey ec -pkeyopt ec_paramgen_curve:P-384 -nodes -keyout sub.key -out sub.csr -subj /CN=sub");
         Files.writeString(folder.resolve("ext"), "basicConstraints=critical,CA:TRUE\nkeyUsage=keyCertSign\n");
@@ -129,7 +129,7 @@ class CertificatesTest {
     }
 
     @Test
-    void refusesAnAuthorityThatCannotSign() throws Exception {
+    void rejectsNonCaWeakOrExpiredCertificateAsCa() throws Exception {
         openssl("req -x509 -newkey rsa:2048 -nodes -keyout leaf.key -out leaf.crt -days 30 -subj /CN=leaf"
                 + " -addext basicConstraints=critical,CA:FALSE");
         openssl("req -x509 -newkey rsa:1024 -nodes -keyout weak.key -out weak.crt -days 30 -subj /CN=weak");

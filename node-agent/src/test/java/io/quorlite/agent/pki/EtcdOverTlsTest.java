@@ -62,7 +62,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The etcd port with mutual TLS, as clients meet it. */
+/** Tests the etcd port with mutual TLS from a client's point of view. */
 @RealTime
 @SafetyVerdict
 class EtcdOverTlsTest {
@@ -91,7 +91,7 @@ class EtcdOverTlsTest {
         denyList.follow(records);
         store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve("data")));
         store.checkLinearizable()
-                .get(DEADLINE_SECONDS, TimeUnit.SECONDS); // a probe says so where there is no leader yet
+                .get(DEADLINE_SECONDS, TimeUnit.SECONDS); // health probes fail until there is a leader
         server = EtcdServer.start(
                 store,
                 EtcdServerConfig.builder()
@@ -117,9 +117,12 @@ class EtcdOverTlsTest {
         }
     }
 
-    /** Where users matter, a client is the one whom its certificate names; who runs the cluster may everything. */
+    /**
+     * With authentication enabled, a client is the user named in its certificate, and a node certificate has full
+     * access.
+     */
     @Test
-    void aCertificateNamesItsUser() throws Exception {
+    void clientCertificateAuthenticatesNamedUser() throws Exception {
         Accounts accounts = store.client(Caller.HOST).accounts();
         for (AuthChange change : List.of(
                 AuthChange.addUser("root", null),
@@ -141,7 +144,7 @@ class EtcdOverTlsTest {
     }
 
     @Test
-    void refusesClientsWithoutOneOrWithAWrongOrExpiredOne() throws Exception {
+    void rejectsMissingForeignOrExpiredClientCertificate() throws Exception {
         Instant past = Instant.now().minus(Duration.ofDays(2));
         Credentials expired = pki.issue(LeafIdentity.client(TestPki.CLUSTER, "old"), Duration.ofDays(1), past);
         Credentials otherCluster = pki.issue(LeafIdentity.client(5, "theirs"), Duration.ofDays(1), Instant.now());
@@ -155,7 +158,7 @@ class EtcdOverTlsTest {
     }
 
     @Test
-    void refusesPlainText() throws Exception {
+    void rejectsPlaintextConnections() throws Exception {
         ManagedChannel plain = NettyChannelBuilder.forAddress("127.0.0.1", server.port())
                 .usePlaintext()
                 .build();
@@ -172,7 +175,7 @@ class EtcdOverTlsTest {
 
     @Test
     @Full
-    void aRevokedClientIsRefusedAndItsOpenWatchEnds() throws Exception {
+    void revokedClientIsRejectedAndItsWatchIsClosed() throws Exception {
         Credentials client = pki.client();
         Credentials another = pki.client();
         BlockingQueue<String> seen = watch(channel(client), "k");
@@ -188,7 +191,7 @@ class EtcdOverTlsTest {
     }
 
     @Test
-    void aRenewedCertificateIsShownFromThenOnAndAnOpenWatchGoesOn() throws Exception {
+    void presentsRenewedCertificateWithoutClosingOpenWatch() throws Exception {
         ManagedChannel before = channel(pki.client());
         BlockingQueue<String> seen = watch(before, "k");
         for (int rotation = 1; rotation <= 3; rotation++) {
@@ -306,7 +309,10 @@ class EtcdOverTlsTest {
                 .getCount();
     }
 
-    /** The values that a watch sees, and {@link #ERROR} when it ends; open when this returns. */
+    /**
+     * Opens a watch and waits until it is created. Returns a queue that receives the watched values, and {@link #ERROR}
+     * when the stream ends.
+     */
     private static BlockingQueue<String> watch(ManagedChannel channel, String key) throws InterruptedException {
         BlockingQueue<String> seen = new LinkedBlockingQueue<>();
         StreamObserver<WatchRequest> requests = WatchGrpc.newStub(channel).watch(new StreamObserver<>() {

@@ -19,18 +19,18 @@ class IpLiteralTest {
         "fe80::1:0:0:2, fe80::1:0:0:2",
         "N1.Example, n1.example"
     })
-    void hasOneUsualForm(String written, String usual) {
+    void formatsHostInCanonicalForm(String written, String usual) {
         assertThat(IpLiteral.normal(written)).isEqualTo(usual);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"256.0.0.1", "10.0.0", "n1", "1.2.3.4.5", ":", "1:2", "fe80::1%eth0", "a.b"})
-    void tellsNamesFromAddresses(String name) {
+    void doesNotParseHostNamesOrInvalidLiterals(String name) {
         assertThat(IpLiteral.parse(name)).isEmpty();
     }
 
     @Test
-    void readsAnEmbeddedIpv4AddressAsOne() {
+    void normalizesIpv4MappedAddressToIpv4() {
         assertThat(IpLiteral.normal("::ffff:10.0.0.1")).isEqualTo("10.0.0.1");
     }
 }

@@ -13,7 +13,7 @@ final class KeyShareTest {
     private final KeyPair another = LeafCertificates.newKeys();
 
     @Test
-    void isOpenedByItsHolderAlone() throws GeneralSecurityException {
+    void onlyHolderCanDecryptShare() throws GeneralSecurityException {
         KeyShare share = KeyShare.of(secret, holder.getPublic());
 
         assertThat(share.open(holder.getPrivate())).isEqualTo(secret);

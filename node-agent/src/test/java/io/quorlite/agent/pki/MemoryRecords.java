@@ -12,13 +12,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Records in a sorted map, changed as the replicated ones are. Thread-safe. */
+/**
+ * An in-memory implementation of the system records, with the same transaction semantics as the replicated one.
+ * Thread-safe.
+ */
 public final class MemoryRecords implements SystemRecords {
     private final TreeMap<String, SystemRecord> records = new TreeMap<>();
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final Set<String> failing = ConcurrentHashMap.newKeySet();
 
-    /** Has the next change of {@code name} fail, as when the leader is lost. */
+    /** Makes the next commit that changes {@code name} fail, as a leader change would. */
     void failOnce(String name) {
         failing.add(name);
     }

@@ -43,7 +43,7 @@ class NodeSecurityTest {
     }
 
     @Test
-    void aNewClusterHasCertificatesForEverybody() throws Exception {
+    void initIssuesCertificateForEveryRole() throws Exception {
         X509Certificate authority = directory.authorities().get(0);
         for (CertificateRole role : CertificateRole.values()) {
             X509Certificate certificate =
@@ -62,7 +62,7 @@ class NodeSecurityTest {
     }
 
     @Test
-    void noRecordHoldsTheAuthoritysKeyInClear() throws Exception {
+    void noRecordContainsUnencryptedCaKey() throws Exception {
         String key = Pem.of(new AuthorityRecords(records)
                         .signing(directory.keyEncryptionKey().orElseThrow())
                         .key())
@@ -77,7 +77,7 @@ class NodeSecurityTest {
     }
 
     @Test
-    void anInitThatWasCutShortGoesOnWithTheSameAuthority() throws Exception {
+    void interruptedInitResumesWithSameCa() throws Exception {
         SpkiPin pin = new AuthorityRecords(records).signingPin().orElseThrow();
         Files.delete(directory.certificatePath(CertificateRole.NODE));
 
@@ -90,7 +90,7 @@ class NodeSecurityTest {
     }
 
     @Test
-    void theAuthorityOfAnAttemptThatWasGivenUpDoesNotStand() throws Exception {
+    void replacesCaOfAbandonedInit() throws Exception {
         ClusterAuthority company = ClusterAuthority.create(77, now.instant());
         directory.clear();
         NodeSecurity.open(directory, now).initialise(records, company, SELF, settings);
@@ -110,7 +110,7 @@ class NodeSecurityTest {
     }
 
     @Test
-    void aMemberThatLostItsFilesDoesNotReplaceTheAuthorityOfOthers() throws Exception {
+    void memberWithLostFilesDoesNotReplaceSharedCa() throws Exception {
         SpkiPin pin = new AuthorityRecords(records).signingPin().orElseThrow();
         tellOfAnother(8);
         directory.clear();
@@ -123,7 +123,7 @@ class NodeSecurityTest {
     }
 
     @Test
-    void renewsLateInLifeAndNotBefore() throws Exception {
+    void renewsAfterTwoThirdsOfLifetime() throws Exception {
         X509Certificate first = security.certificate().orElseThrow();
         ReloadingIdentity shown = new ReloadingIdentity(now);
         shown.believe(security.authorities());
@@ -148,7 +148,7 @@ class NodeSecurityTest {
     }
 
     @Test
-    void aCertificateOfTwoMinutesIsRenewedAfterEightySeconds() throws Exception {
+    void twoMinuteCertificateIsRenewedAfterEightySeconds() throws Exception {
         RenewalSettings brief = new RenewalSettings(List.of(), Duration.ofMinutes(2), RenewalSettings.RENEW_AT);
         Credentials issued = new TestPki(now.instant()).issue(SELF, brief.lifetime(), now.instant());
 
@@ -159,7 +159,7 @@ class NodeSecurityTest {
     }
 
     @Test
-    void aRevokedNodeDoesNotRenewItself() throws Exception {
+    void revokedNodeDoesNotRenewItsCertificate() throws Exception {
         X509Certificate first = security.certificate().orElseThrow();
         DenyList denyList = new DenyList();
         denyList.follow(records);
@@ -176,7 +176,7 @@ class NodeSecurityTest {
     }
 
     @Test
-    void aNodeThatWasOffPastTheEndOfItsCertificateHasANewOneAtItsFirstLook() throws Exception {
+    void renewsExpiredCertificatesAtFirstCheck() throws Exception {
         ReloadingIdentity shown = new ReloadingIdentity(now);
         Renewal renewal = new Renewal(directory, shown, records, new DenyList(), settings, now);
         now.pass(Duration.ofDays(500));
@@ -190,7 +190,7 @@ class NodeSecurityTest {
     }
 
     @Test
-    void aMissingKeyIsMadeAnewAndKeepsNothingElseFromItsRenewal() throws Exception {
+    void replacesMissingKeysAndStillRenewsOtherRoles() throws Exception {
         ReloadingIdentity shown = new ReloadingIdentity(now);
         shown.show(directory.credentials(CertificateRole.NODE).orElseThrow());
         shown.believe(directory.authorities());
@@ -213,9 +213,9 @@ class NodeSecurityTest {
         renewal.close();
     }
 
-    /** Its successor would be as short; and another at each look. */
+    /** A renewed certificate would expire no later, so every check would renew it again. */
     @Test
-    void aCertificateThatEndsWithItsAuthorityIsNotRenewed() throws Exception {
+    void doesNotRenewCertificateThatExpiresWithCa() throws Exception {
         ReloadingIdentity shown = new ReloadingIdentity(now);
         Renewal renewal = new Renewal(directory, shown, records, new DenyList(), settings, now);
         now.pass(ClusterAuthority.LIFETIME.minus(Duration.ofDays(100)));
@@ -234,9 +234,9 @@ class NodeSecurityTest {
         renewal.close();
     }
 
-    /** A clock that ran ahead issued it. */
+    /** The certificate was issued while the clock was ahead. */
     @Test
-    void aCertificateThatBeginsInTheFutureIsReplaced() throws Exception {
+    void replacesCertificateThatIsNotYetValid() throws Exception {
         ReloadingIdentity shown = new ReloadingIdentity(now);
         now.pass(Duration.ofDays(700));
         new Renewal(directory, shown, records, new DenyList(), settings, now).look();
@@ -248,10 +248,11 @@ class NodeSecurityTest {
     }
 
     /**
-     * A host without a clock of its own starts in the past; what it issued there would have ended for everybody else.
+     * A host without a hardware clock boots in the past. A certificate issued then would appear expired to all other
+     * hosts.
      */
     @Test
-    void aClockFromBeforeTheClusterReplacesNothing() throws Exception {
+    void doesNotRenewWhileClockIsBeforeCaStart() throws Exception {
         X509Certificate good =
                 directory.credentials(CertificateRole.NODE).orElseThrow().certificate();
 
@@ -262,9 +263,9 @@ class NodeSecurityTest {
                 .isEqualTo(good);
     }
 
-    /** Each certificate is a record of the cluster's for a year, and the next look comes soon. */
+    /** Each issued certificate leaves a system record for a year, and a failed renewal is retried soon. */
     @Test
-    void whereNoKeyCanBeStoredNoCertificateIsIssued() throws Exception {
+    void issuesNoCertificateIfKeyCannotBeStored() throws Exception {
         int issued = new AuthorityRecords(records).issued().size();
         now.pass(Duration.ofDays(300));
         ReloadingIdentity shown = new ReloadingIdentity(now);
@@ -279,9 +280,9 @@ class NodeSecurityTest {
         renewal.close();
     }
 
-    /** It was revoked, and is all that is left: its cluster is begun anew with it. */
+    /** A revoked member may be the only survivor, from which the cluster is then rebuilt. */
     @Test
-    void whoeverBeginsAClusterAnewIsBelievedInIt() throws Exception {
+    void initLiftsRevocationOfFirstMember() throws Exception {
         new Revocations(records, now).revokeMember(SELF.memberId(), "taken over");
         directory.setAside();
 
@@ -295,7 +296,7 @@ class NodeSecurityTest {
     }
 
     @Test
-    void aClockYearsAheadDoesNotBringBackWhoWasRevoked() throws Exception {
+    void oneFastClockDoesNotPruneRevocations() throws Exception {
         Revocations revocations = new Revocations(records, now);
         records.commit(new SystemTxn(List.of(), revocations.ofHolder(NodeSecurity.CLIENT, "stolen")))
                 .join();
@@ -313,7 +314,7 @@ class NodeSecurityTest {
         String name = DenyList.RECORDS + DenyList.serial(revoked);
         assertThat(records.get(name)).isPresent();
 
-        tellOfAnother(8); // whose clock says the same: so much time has passed
+        tellOfAnother(8); // a second member's clock confirms that the time has passed
         renewal.look();
         assertThat(records.get(name)).isEmpty();
         renewal.close();
@@ -330,7 +331,7 @@ class NodeSecurityTest {
     }
 
     @Test
-    void renewsOnDemandAndShowsItAtOnce() throws Exception {
+    void renewsOnDemandAndPresentsNewCertificateImmediately() throws Exception {
         X509Certificate first = security.certificate().orElseThrow();
         security.attach(records, settings);
 

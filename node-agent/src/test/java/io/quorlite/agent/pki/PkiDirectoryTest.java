@@ -35,7 +35,7 @@ class PkiDirectoryTest {
     }
 
     @Test
-    void givesBackWhatWasStored() throws IOException {
+    void readsBackStoredFiles() throws IOException {
         Credentials node = pki.node(1);
         KeyEncryptionKey kek = KeyEncryptionKey.generate();
         directory.store(CertificateRole.NODE, node);
@@ -52,7 +52,7 @@ class PkiDirectoryTest {
     }
 
     @Test
-    void nobodyElseReadsKeys() throws IOException {
+    void keyFilesAreReadableOnlyByOwner() throws IOException {
         directory.store(CertificateRole.NODE, pki.node(1));
         directory.store(KeyEncryptionKey.generate());
         directory.joinKeys();
@@ -64,7 +64,7 @@ class PkiDirectoryTest {
     }
 
     @Test
-    void aCrashBetweenKeyAndCertificateLeavesOneOfThePairsWhole() throws IOException {
+    void recoversMatchingKeyAndCertificateAfterCrash() throws IOException {
         Credentials before = pki.node(1);
         Credentials after = pki.node(1);
         Path pkiFolder = folder.resolve("pki");
@@ -82,7 +82,7 @@ class PkiDirectoryTest {
     }
 
     @Test
-    void refusesAKeyThatIsNotTheCertificates() throws IOException {
+    void rejectsKeyThatDoesNotMatchCertificate() throws IOException {
         directory.store(CertificateRole.NODE, pki.node(1));
         Files.writeString(folder.resolve("pki/node.key"), Pem.of(pki.node(1).key()));
 
@@ -92,7 +92,7 @@ class PkiDirectoryTest {
     }
 
     @Test
-    void keepsANewcomersKeyUntilItIsForgotten() throws IOException {
+    void reusesJoinKeyUntilDeleted() throws IOException {
         byte[] first = directory.joinKeys().getPublic().getEncoded();
 
         assertThat(new PkiDirectory(folder.resolve("pki"))
@@ -105,7 +105,7 @@ class PkiDirectoryTest {
     }
 
     @Test
-    void sealsAKeySoThatOnlyItsKeyForItsPurposeOpensIt() throws Exception {
+    void decryptionRequiresSameKeyPurposeAndIntactCiphertext() throws Exception {
         KeyEncryptionKey kek = KeyEncryptionKey.generate();
         var sealed = SealedKey.seal(kek, new byte[] {1, 2, 3}, "a");
         byte[] changed = sealed.toByteArray();

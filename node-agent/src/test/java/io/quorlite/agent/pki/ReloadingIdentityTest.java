@@ -36,14 +36,14 @@ class ReloadingIdentityTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"TLSv1.3", "TLSv1.2"})
-    void meetsAnotherNode(String protocol) throws Exception {
+    void completesHandshakeWithAnotherNode(String protocol) throws Exception {
         Credentials client = pki.node(2);
 
         assertThat(seenByServer(pki.identity(client), protocol)).isEqualTo(client.certificate());
     }
 
     @Test
-    void showsNewCredentialsFromTheNextHandshakeOn() throws Exception {
+    void presentsNewCredentialsAtNextHandshake() throws Exception {
         ReloadingIdentity client = pki.identity(pki.node(2));
         seenByServer(client, "TLSv1.3");
         Credentials renewed = pki.node(2);
@@ -54,7 +54,7 @@ class ReloadingIdentityTest {
     }
 
     @Test
-    void believesAnotherAuthorityFromTheNextHandshakeOn() throws Exception {
+    void trustsAddedCaAtNextHandshake() throws Exception {
         TestPki next = new TestPki();
         ReloadingIdentity client = next.identity(next.node(2));
         client.believe(List.of(pki.authority.certificate(), next.authority.certificate()));
@@ -67,7 +67,7 @@ class ReloadingIdentityTest {
     }
 
     @Test
-    void refusesWhatHasExpiredOrIsOfAnotherAuthorityOrIsNotThere() {
+    void rejectsExpiredForeignOrMissingCertificate() {
         Instant past = Instant.now().minus(Duration.ofDays(2));
         Credentials expired = pki.issue(LeafIdentity.node(TestPki.CLUSTER, 2, "n2"), Duration.ofDays(1), past);
         TestPki other = new TestPki();
@@ -82,8 +82,8 @@ class ReloadingIdentityTest {
     }
 
     @Test
-    void doesNotMindACertificateOfAClockTenMinutesAhead() throws Exception {
-        Instant ahead = Instant.now().plus(Duration.ofMinutes(25)); // it is back-dated, too
+    void toleratesCertificateThatStartsTenMinutesInFuture() throws Exception {
+        Instant ahead = Instant.now().plus(Duration.ofMinutes(25)); // certificates are backdated by 15 minutes
         Instant farAhead = Instant.now().plus(Duration.ofHours(1));
         LeafIdentity identity = LeafIdentity.node(TestPki.CLUSTER, 2, "n2");
 
@@ -95,7 +95,7 @@ class ReloadingIdentityTest {
     }
 
     @Test
-    void failsEveryHandshakeWhileItHasNothing() {
+    void failsHandshakeWithoutCredentialsOrTrustedCas() {
         ReloadingIdentity empty = new ReloadingIdentity(InstantSource.system());
 
         assertThatThrownBy(() -> seenByServer(empty, "TLSv1.3")).isInstanceOf(IOException.class);

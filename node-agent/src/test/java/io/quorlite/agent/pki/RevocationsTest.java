@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** What it takes until nobody believes a member any more. */
+/** Tests the changes that fully revoke a member. */
 class RevocationsTest {
     private static final int CERTIFICATES = 200;
 
@@ -16,7 +16,7 @@ class RevocationsTest {
     private final MemoryRecords records = new MemoryRecords();
     private final Revocations revocations = new Revocations(records, now);
 
-    /** An administrator's, as each member has one in its directory. */
+    /** Records an admin certificate whose key is stored in member {@code keptBy}'s directory. */
     private void issued(String serial, long keptBy, long notAfterSeconds) {
         IssuedCertificate certificate = new IssuedCertificate(
                 serial, "admin", "admin", null, LeafIdentity.hex(keptBy), "sha256:00", 1, notAfterSeconds);
@@ -36,7 +36,7 @@ class RevocationsTest {
     }
 
     @Test
-    void everyCertificateOfAMemberIsRevokedHoweverManyThereAre() {
+    void revokesAllCertificatesOfMemberBeyondOneTransaction() {
         long later = now.instant().getEpochSecond() + 1_000;
         for (int i = 0; i < CERTIFICATES; i++) {
             issued("a" + i, 3, later);

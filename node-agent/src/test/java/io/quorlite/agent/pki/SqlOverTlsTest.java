@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** SQL databases over a node's client port, with its certificates and users. */
+/** Tests JDBC access through a node's client port with mutual TLS and authentication. */
 @Timeout(120)
 @RealTime
 @SafetyVerdict
@@ -94,7 +94,7 @@ class SqlOverTlsTest {
     }
 
     @Test
-    void aCertificateOfTheClusterIsNeeded() throws Exception {
+    void requiresClientCertificateOfCluster() throws Exception {
         try (Connection connection = DriverManager.getConnection(as(pki.client()))) {
             assertThat(one(connection)).isEqualTo(1);
         }
@@ -109,7 +109,7 @@ class SqlOverTlsTest {
     }
 
     @Test
-    void whereUsersMatterOnlyRootHasDatabases() throws Exception {
+    void onlyRootRoleMayUseDatabasesIfAuthIsEnabled() throws Exception {
         try (Connection before = DriverManager.getConnection(as(pki.client()))) {
             Accounts accounts = store.client(Caller.HOST).accounts();
             for (AuthChange change : List.of(

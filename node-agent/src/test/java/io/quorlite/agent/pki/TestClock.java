@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 
-/** A clock that stands still until it is told. Thread-safe. */
+/** A clock that advances only when a test advances it. Thread-safe. */
 public final class TestClock implements InstantSource {
     private volatile Instant now = Instant.now();
 

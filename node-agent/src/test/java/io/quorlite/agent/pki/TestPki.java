@@ -16,7 +16,7 @@ import org.bouncycastle.cert.CertIOException;
 import org.bouncycastle.cert.X509v3CertificateBuilder;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 
-/** A cluster's authority and what it signs, for tests. */
+/** A test CA that issues a cluster's certificates. */
 public final class TestPki {
     public static final long CLUSTER = 0xc1f277aa_00000001L;
 
@@ -61,7 +61,9 @@ public final class TestPki {
         }
     }
 
-    /** A server at 127.0.0.1 that has nothing to do with clusters: a company's authority certifies such, too. */
+    /**
+     * Returns credentials for a server at 127.0.0.1 that is not part of any cluster, such as a company CA also issues.
+     */
     public static Credentials printer(ClusterAuthority authority) {
         KeyPair keys = LeafCertificates.newKeys();
         Instant now = Instant.now();
@@ -84,7 +86,7 @@ public final class TestPki {
         }
     }
 
-    /** What a node with {@code credentials} of this authority shows and believes. */
+    /** Returns a TLS identity that presents {@code credentials} and trusts this CA. */
     public ReloadingIdentity identity(Credentials credentials) {
         ReloadingIdentity identity = new ReloadingIdentity(InstantSource.system());
         identity.show(credentials);

@@ -7,10 +7,10 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Units that can start what they name. */
+/** Tests that generated service definitions give the node access to everything it needs. */
 class ServiceFileTest {
     @Test
-    void hidesAllHomesWhereNothingLiesThere() {
+    void hidesHomeDirectoriesIfNodeNeedsNone() {
         assertThat(unit("/var/lib/node-agent", "/opt/node-agent/bin/node-agent", null))
                 .contains("ProtectHome=true\n", "PrivateTmp=true\n", "ReadWritePaths=/var/lib/node-agent\n")
                 .contains("ExecStart=/opt/node-agent/bin/node-agent run --data-dir /var/lib/node-agent\n")
@@ -18,7 +18,7 @@ class ServiceFileTest {
     }
 
     @Test
-    void showsOfHomesWhatTheNodeNeeds() {
+    void bindsOnlyNeededPathsUnderHome() {
         assertThat(unit("/var/lib/node-agent", "/home/ann/node-agent/bin/node-agent", "/root/jdk"))
                 .contains("ProtectHome=tmpfs\n", "BindReadOnlyPaths=/home/ann/node-agent /root/jdk\n")
                 .contains("Environment=JAVA_HOME=/root/jdk\n", "ReadWritePaths=/var/lib/node-agent\n");
@@ -29,9 +29,9 @@ class ServiceFileTest {
     }
 
     @Test
-    void sharesTheTemporaryDirectoryWithWhatTheNodeNeedsThere() {
+    void omitsPrivateTmpIfNodeNeedsTemporaryDirectory() {
         String longName =
-                "/srv/" + "long/".repeat(25) + "data"; // its sockets have a short name in the temporary directory
+                "/srv/" + "long/".repeat(25) + "data"; // with a long path, the sockets move to the temporary directory
         assertThat(unit("/srv/data", "/tmp/node-agent/bin/node-agent", null)).doesNotContain("PrivateTmp=true");
         assertThat(unit("/srv/data", "/opt/node-agent/bin/node-agent", "/var/tmp/jdk"))
                 .doesNotContain("PrivateTmp=true");
@@ -41,7 +41,7 @@ class ServiceFileTest {
     }
 
     @Test
-    void quotesNamesAsEachInitSystemReadsThem() {
+    void quotesPathsForSystemdAndOpenRc() {
         DataFolder folder = new DataFolder(Path.of("/srv/my data/50%"));
         ServiceProgram program =
                 new ServiceProgram(Path.of("/opt/node agent/bin/node-agent"), Path.of("/opt/a jdk"), false);
@@ -65,7 +65,7 @@ class ServiceFileTest {
     }
 
     @Test
-    void startsOnlyANodeThatWasMade() {
+    void startsOnlyInitializedNode() {
         assertThat(unit("/srv/50%", "/opt/node-agent/bin/node-agent", null))
                 .contains("ConditionPathExists=|/srv/50%%/config.yaml\nConditionPathExists=|/srv/50%%/identity\n");
         ServiceProgram program = new ServiceProgram(Path.of("/usr/bin/node-agent"), null, true);
@@ -75,7 +75,7 @@ class ServiceFileTest {
     }
 
     @Test
-    void makesNothingForAProgramThatCameWithAll() {
+    void omitsWarmUpForInstallationWithBundledCache() {
         ServiceProgram program = new ServiceProgram(Path.of("/usr/bin/node-agent"), null, true);
         assertThat(ServiceFile.systemd(new DataFolder(Path.of("/var/lib/node-agent")), program, "node-agent")
                         .content())

@@ -6,7 +6,7 @@ import io.quorlite.agent.config.DataFolder;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-/** Definitions that an operator has edited, or that start what a link leads to. */
+/** Tests rewriting service definitions that an operator has edited or that start a symlink. */
 class ServiceTextTest {
     private static final DataFolder FOLDER = new DataFolder(Path.of("/srv/node-agent"));
 
@@ -16,7 +16,7 @@ class ServiceTextTest {
     }
 
     @Test
-    void startsTheProgramItselfInThePlaceOfALink() {
+    void replacesSymlinkWithActualLauncher() {
         Path program = Path.of("/opt/1 $/bin/node-agent");
         for (String link : new String[] {"/opt/current/bin/node-agent", "/opt/the current/bin/node-agent"}) {
             for (boolean systemd : new boolean[] {true, false}) {
@@ -27,7 +27,7 @@ class ServiceTextTest {
     }
 
     @Test
-    void findsTheProgramBehindOthers() {
+    void findsLauncherAfterWrapperCommand() {
         Path program = Path.of("/opt/1/bin/node-agent");
         assertThat(ServiceText.startingWith(
                         true, "ExecStart=-/bin/env A=1 node-agent run --data-dir /srv/node-agent\n", program))
@@ -37,7 +37,7 @@ class ServiceTextTest {
     }
 
     @Test
-    void keepsVariablesAndOptionsButThoseOfTheFormerProgram() {
+    void keepsOptionsAndVariablesExceptVersionSpecificOnes() {
         String edited = "[Service]\nEnvironmentFile=/etc/ann\nEnvironment=JAVA_HOME=/opt/old \"A=b c\" \\\n  B=2\n"
                 + "Environment=\"NODE_AGENT_CACHE=/srv/a cache\"\n"
                 + "ExecStart=/bin/nice -n 5 /opt/old/bin/node-agent run --data-dir /srv/node-agent \\\n  --name n1\n";
@@ -54,7 +54,7 @@ class ServiceTextTest {
     }
 
     @Test
-    void changesNothingForAServiceThatNobodyEdited() {
+    void uneditedServiceYieldsPlainNewDefinition() {
         for (boolean systemd : new boolean[] {true, false}) {
             String next = made(systemd, "/opt/2/bin/node-agent");
             assertThat(ServiceText.withSettingsOf(systemd, next, made(systemd, "/opt/1/bin/node-agent")))

@@ -20,7 +20,7 @@ class HostChecksTest {
     Path folder;
 
     @Test
-    void aDiskThatIsBusyOnceIsNoReasonNotToStart() {
+    void slowFsyncOnlyWarnsBeforeStart() {
         HostChecks asked = new HostChecks(folder, List.of(), false);
         HostChecks starting = HostChecks.beforeStart(folder, List.of());
 
@@ -33,7 +33,7 @@ class HostChecksTest {
     }
 
     @Test
-    void aPortThatIsTakenIs() throws Exception {
+    void rejectsPortInUseAndNamesItsHolder() throws Exception {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             PeerAddress port = new PeerAddress("127.0.0.1", taken.getLocalPort());
 

@@ -33,7 +33,7 @@ class JoinTokenTest {
                     new PeerAddress("n1.example", 2382)));
 
     @Test
-    void isOneShortWordThatNoShellChanges() {
+    void textIsShortAndShellSafe() {
         assertThat(THREE_ENDPOINTS.text())
                 .startsWith("nat1_")
                 .matches("[A-Za-z0-9_-]+")
@@ -41,12 +41,12 @@ class JoinTokenTest {
     }
 
     @Property(tries = 300)
-    void comesBackAsItWas(@ForAll("tokens") JoinToken token) {
+    void roundTripsThroughText(@ForAll("tokens") JoinToken token) {
         assertThat(JoinToken.parse(token.text())).isEqualTo(token);
     }
 
     @Test
-    void doesNotMindTheLineBreaksOfATerminal() {
+    void ignoresWhitespaceAndLineBreaks() {
         String text = THREE_ENDPOINTS.text();
 
         assertThat(JoinToken.parse("  " + text.substring(0, 60) + "\n  " + text.substring(60) + "\n"))
@@ -54,7 +54,7 @@ class JoinTokenTest {
     }
 
     @Property(tries = 100)
-    void saysHowMuchOfItIsMissing(@ForAll("tokens") JoinToken token, @ForAll("fractions") double kept) {
+    void reportsNumberOfMissingCharacters(@ForAll("tokens") JoinToken token, @ForAll("fractions") double kept) {
         String text = token.text();
         int length = Math.min(text.length() - 1, 9 + (int) (kept * (text.length() - 9)));
 
@@ -65,7 +65,7 @@ class JoinTokenTest {
     }
 
     @Test
-    void saysThatOnlyTheBeginningIsThere() {
+    void reportsTokenTruncatedBeforeLengthField() {
         for (int length = JoinToken.PREFIX.length(); length < 9; length++) {
             String cut = THREE_ENDPOINTS.text().substring(0, length);
             assertThatThrownBy(() -> JoinToken.parse(cut)).hasMessageContaining("only its beginning is there");
@@ -73,7 +73,7 @@ class JoinTokenTest {
     }
 
     @Test
-    void refusesEverySingleChangedCharacterWithoutRepeatingTheToken() {
+    void rejectsAnyChangedCharacterWithoutEchoingToken() {
         String text = THREE_ENDPOINTS.text();
 
         for (int i = JoinToken.PREFIX.length(); i < text.length() - 1; i++) {
@@ -86,21 +86,21 @@ class JoinTokenTest {
     }
 
     @Test
-    void tellsATokenOfALaterVersionFromSomethingElse() {
+    void distinguishesLaterFormatFromOtherInvalidInput() {
         assertThatThrownBy(() -> JoinToken.parse("nat2_AAAA")).hasMessageContaining("this version does not know");
         assertThatThrownBy(() -> JoinToken.parse("K10abc::server:x")).hasMessageContaining("not a join token");
         assertThatThrownBy(() -> JoinToken.parse(" ")).hasMessageContaining("empty");
         assertThatThrownBy(() -> JoinToken.parse(THREE_ENDPOINTS.text() + "AA")).hasMessageContaining("longer");
     }
 
-    /** As it is typed by hand. */
+    /** Returns the token in the plain form, which can be typed by hand. */
     private static String plainText(PeerAddress endpoint) {
         return endpoint + "/" + THREE_ENDPOINTS.id() + "."
                 + THREE_ENDPOINTS.secret().text() + "/" + PIN;
     }
 
     @Test
-    void readsTheFormOfHostTokenAndPin() {
+    void parsesPlainForm() {
         PeerAddress endpoint = new PeerAddress("fd00::11", 2382);
 
         JoinToken read = JoinToken.parse(plainText(endpoint));
@@ -113,7 +113,7 @@ class JoinTokenTest {
     }
 
     @Test
-    void refusesThatFormWithoutTheWholePin() {
+    void rejectsIncompletePlainForm() {
         String text = plainText(new PeerAddress("n1", 2382));
 
         assertThatThrownBy(() -> JoinToken.parse(text.substring(0, text.length() - 12)))
@@ -123,7 +123,7 @@ class JoinTokenTest {
     }
 
     @Test
-    void showsItsIdAndNeverItsSecret() {
+    void toStringShowsIdButNotSecret() {
         JoinToken drawn = JoinToken.draw(
                 new SecureRandom(), 1, List.of(PIN), Role.SPARE, Instant.EPOCH, THREE_ENDPOINTS.endpoints());
 
@@ -137,7 +137,7 @@ class JoinTokenTest {
     }
 
     @Test
-    void refusesIdsThatAreNone() {
+    void rejectsInvalidTokenIds() {
         for (String text : List.of("", "k3x9q", "k3x9q22", "k3x9ql", "K3X9Q2")) {
             assertThatThrownBy(() -> TokenId.parse(text)).isInstanceOf(IllegalArgumentException.class);
         }

@@ -13,15 +13,15 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
-/** Takes spans on a loopback port, by OTLP over HTTP. */
+/** A mock OTLP/HTTP collector on a loopback port. */
 final class SmallCollector implements AutoCloseable {
     private final HttpServer server;
-    /** What it was sent. */
+    /** The spans received. */
     final BlockingQueue<JsonObject> spans = new LinkedBlockingQueue<>();
 
     volatile int status = 200;
     volatile String answer = "{}";
-    /** Whether its answers have no end. */
+    /** Whether responses stall before the end of their body. */
     volatile boolean stalls;
 
     volatile String resource = "";

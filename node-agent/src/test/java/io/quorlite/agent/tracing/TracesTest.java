@@ -48,9 +48,9 @@ class TracesTest {
         return Objects.requireNonNull(collector.spans.poll(60, TimeUnit.SECONDS), "no span came");
     }
 
-    /** The whole way: from a client's header to what the collector has. */
+    /** Tests end to end, from the client's {@code traceparent} header to the span at the collector. */
     @Test
-    void aCallIsPartOfItsClientsTrace() throws Exception {
+    void spanJoinsClientsSampledTrace() throws Exception {
         try (SmallCollector collector = new SmallCollector();
                 Datastore store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve("data")));
                 EtcdServer server = EtcdServer.start(
@@ -113,18 +113,18 @@ class TracesTest {
                 "00-" + TRACE + "-0000000000000000-01",
                 "00-" + TRACE + "\",\"-" + PARENT + "-01"
             })
-    void aHeaderOfAnotherFormSaysNothing(String traceParent) {
+    void ignoresMalformedTraceparent(String traceParent) {
         assertThat(TraceContext.parse(traceParent)).isNull();
     }
 
     @Test
-    void aLaterVersionMaySayMore() {
+    void acceptsExtraFieldsOfLaterTraceparentVersion() {
         assertThat(TraceContext.parse("01-" + TRACE + "-" + PARENT + "-03-more"))
                 .isEqualTo(new TraceContext(TRACE, PARENT, true));
     }
 
     @Test
-    void callsOfOthersAreTracedAsOftenAsIsWished() throws Exception {
+    void samplesCallWithoutTraceContextAsRootSpan() throws Exception {
         try (SmallCollector collector = new SmallCollector();
                 Traces traces = Traces.start(collector.address(), 1_000_000, ORIGIN)) {
             traces.ended(PUT, null, 5, 14);
@@ -138,7 +138,7 @@ class TracesTest {
 
     @Test
     @Full
-    void whatTheCollectorDoesNotTakeIsCounted() throws Exception {
+    void countsRejectedSpansAsDropped() throws Exception {
         try (SmallCollector collector = new SmallCollector()) {
             Traces traces = Traces.start(collector.address(), 1_000_000, ORIGIN);
             collector.answer = "{\"partialSuccess\":{\"rejectedSpans\":\"1\"}}";
@@ -157,9 +157,9 @@ class TracesTest {
         }
     }
 
-    /** One that begins to answer, and does not go on. */
+    /** The collector starts its response and then stalls. */
     @Test
-    void anAnswerWithoutAnEndIsNotWaitedFor() throws Exception {
+    void timesOutOnStalledResponse() throws Exception {
         try (SmallCollector collector = new SmallCollector()) {
             collector.stalls = true;
             Collector client = new Collector(collector.address(), ORIGIN, Duration.ofSeconds(1));
@@ -169,15 +169,15 @@ class TracesTest {
         }
     }
 
-    /** A collector that takes connections and says nothing. */
+    /** The collector accepts connections but never responds. */
     @Test
     @Full
-    void callsGoOnWhereNobodyAnswers() throws Exception {
+    void unresponsiveCollectorDoesNotBlockCalls() throws Exception {
         try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             Traces traces = Traces.start(URI.create("http://127.0.0.1:" + silent.getLocalPort()), 1_000_000, ORIGIN);
             int calls = 3 * Traces.QUEUE_MAX;
             for (int i = 0; i < calls; i++) {
-                traces.ended(PUT, null, 5, 0); // returns, whatever becomes of it
+                traces.ended(PUT, null, 5, 0); // must not block, even if the span is dropped
             }
             assertThat(traces.dropped()).isGreaterThanOrEqualTo(calls - Traces.QUEUE_MAX - 2L * Traces.BATCH_MAX);
 

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A change of program on a host that fails, or whose command dies, at each of the steps. */
+/** Tests a version change on a mock host, with a failure or a killed command at each step. */
 class ChangeoverTest {
     private static final Program OLD = program("0.1.0");
     private static final Program NEW = program("0.2.0");
@@ -39,7 +39,7 @@ class ChangeoverTest {
                 version, List.of("/opt/" + version + "/bin/node-agent"), List.of("run"), Map.of(), "/", null);
     }
 
-    /** The command is killed. */
+    /** Simulates killing the upgrade command. */
     private static final class Killed extends RuntimeException {
         private static final long serialVersionUID = 1;
     }
@@ -54,11 +54,11 @@ class ChangeoverTest {
         @Nullable String kept;
 
         boolean logReaches = true;
-        boolean newDamages; // what the old program then cannot read
+        boolean newDamages; // whether the new version corrupts the data for the old version
         int effects;
         int killedAt = -1;
 
-        /** Dies before an effect, or just after it. */
+        /** Performs an effect, simulating a kill just before or just after it if that is the chosen point. */
         private void effect(Runnable what) {
             if (effects++ == killedAt) {
                 throw new Killed();
@@ -130,12 +130,12 @@ class ChangeoverTest {
     }
 
     @Test
-    void theNewProgramRunsWhereverTheCommandDiedOnTheWay() throws Exception {
+    void resumesUpgradeAfterKillAtAnyStep() throws Exception {
         assertThat(whereverItDies(host -> {})).isGreaterThan(6).isLessThan(100);
     }
 
     @Test
-    void theOldProgramRunsAgainWhereTheNewOneFailsAndWhereverTheCommandDies() throws Exception {
+    void revertsFailedUpgradeAfterKillAtAnyStep() throws Exception {
         assertThat(whereverItDies(host -> host.broken.add(NEW.version())))
                 .isGreaterThan(8)
                 .isLessThan(100);
@@ -145,7 +145,9 @@ class ChangeoverTest {
         void make(Host host);
     }
 
-    /** Returns at how many places it was tried. */
+    /**
+     * Kills the command at each possible point, resumes it and checks the result. Returns the number of points tested.
+     */
     private int whereverItDies(Trouble trouble) throws Exception {
         for (int place = 0; ; place++) {
             Host host = new Host();
@@ -182,7 +184,7 @@ class ChangeoverTest {
     }
 
     @Test
-    void theDatabaseGoesBackOnlyWhereTheOldProgramCannotGoOnWithIt() {
+    void restoresDatabaseCopyIfOldVersionCannotStart() {
         host.broken.addAll(List.of("0.2.0", "0.1.0 on damaged"));
         host.newDamages = true;
 
@@ -194,7 +196,7 @@ class ChangeoverTest {
     }
 
     @Test
-    void whereNothingStartsThatIsToldWithWhatEachSaid() throws Exception {
+    void reportsNodeDownIfNeitherVersionStarts() throws Exception {
         host.broken.addAll(List.of("0.1.0", "0.2.0"));
         host.logReaches = false;
         ChangeFile file = file("n1");
@@ -205,13 +207,13 @@ class ChangeoverTest {
         assertThat(refusal.hint()).contains("node-agent join --reset");
         assertThat(host.data).isEqualTo("now");
 
-        host.broken.clear(); // mended, and typed again
+        host.broken.clear(); // the operator fixes the problem and runs the command again
         assertThat(refused(file, file.read().orElseThrow()).code()).isEqualTo("TAKEN_BACK");
         assertThat(host.running).isEqualTo(OLD);
     }
 
     @Test
-    void aProgramThatCannotEvenBeRunIsAFailedOneToo() {
+    void treatsMissingExecutableAsFailedStart() {
         host.missing.add("0.2.0");
         Refusal back = refused(file("n1"), Change.to(OLD, NEW));
         assertThat(back.code()).isEqualTo("TAKEN_BACK");
@@ -223,8 +225,8 @@ class ChangeoverTest {
     }
 
     @Test
-    void aNodeThatServedAfterAnInterruptionIsCopiedAnew() throws Exception {
-        host.killedAt = 4; // it is stopped and copied
+    void copiesDatabaseAgainIfNodeServedAfterInterruption() throws Exception {
+        host.killedAt = 4; // after the stop and the database copy
         ChangeFile file = file("n1");
         assertThat(catchThrowable(() -> run(file, Change.to(OLD, NEW)))).isInstanceOf(Killed.class);
         Change left = file.read().orElseThrow();
@@ -240,7 +242,7 @@ class ChangeoverTest {
     }
 
     @Test
-    void whoGoesBackKeepsTheDataAsItIs() throws Exception {
+    void rollbackKeepsCurrentData() throws Exception {
         ChangeFile file = file("n1");
         run(file, Change.to(OLD, NEW));
         host.data = "later";

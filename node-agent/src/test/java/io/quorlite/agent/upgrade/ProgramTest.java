@@ -6,10 +6,10 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What a node is started with again. */
+/** Tests the environment with which a node is restarted. */
 class ProgramTest {
     @Test
-    void hasTheJvmThatItHad() {
+    void setsJavaHomeToRunningJvmUnlessAlreadySet() {
         Path java = Path.of("/opt/jdk/bin/java");
 
         assertThat(Program.withJavaHome(List.of("PATH=/bin"), java)).containsExactly("PATH=/bin", "JAVA_HOME=/opt/jdk");

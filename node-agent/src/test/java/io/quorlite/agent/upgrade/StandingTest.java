@@ -18,12 +18,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** What is said of an upgrade before, on the way and after it. */
+/** Tests the status and checks reported before, during and after an upgrade. */
 class StandingTest {
     private static final String OLD = "0.1.0";
     private static final String NEW = "0.2.0";
 
-    /** As nodes answer; those of version 0.1 tell of neither backups nor the cluster's version. */
+    /** Builds a cluster status as nodes return it. Version 0.1 reports neither backups nor the cluster version. */
     private static ClusterStatus cluster(@Nullable String clusterVersion, String... versions) {
         List<String> members = new ArrayList<>();
         for (int i = 0; i < versions.length; i++) {
@@ -42,7 +42,7 @@ class StandingTest {
     }
 
     @Test
-    void saysWhatIsToBeTypedNext() {
+    void suggestsNextCommand() {
         assertThat(Standing.of(cluster(null, OLD, OLD, OLD), OLD).state()).isEqualTo(Standing.State.DONE);
         assertThat(Standing.of(cluster(null, OLD, OLD, OLD), NEW).next()).isEqualTo("upgrade check");
         Standing half = Standing.of(cluster("0.1", NEW, OLD, OLD), NEW);
@@ -55,7 +55,7 @@ class StandingTest {
     }
 
     @Test
-    void waitsForWhoIsNotWell() {
+    void waitsForJoiningLaggingOrUnreachableMember() {
         ClusterStatus well = cluster(null, OLD, OLD);
         assertThat(Readiness.obstacle(well, peer -> false)).isEmpty();
         assertThat(Readiness.obstacle(
@@ -80,7 +80,7 @@ class StandingTest {
     }
 
     @Test
-    void theCheckNamesWhatHinders() {
+    void checkReportsUpgradeObstacles() {
         ClusterStatus old = cluster(null, OLD, OLD, OLD);
         assertThat(verdicts(old, NEW, 1L << 40)).isEqualTo("settings");
         assertThat(verdicts(old, "0.3.0", 1L << 29)).isEqualTo("versions, room, settings");
@@ -90,7 +90,7 @@ class StandingTest {
     }
 
     @Test
-    void noMinorVersionIsLeftOutAndNoneIsGoneBackToByRun() {
+    void rejectsSkippedVersionDowngradeAndFinalizedRollback() {
         Program old = Program.of(
                 List.of("java", "-Dnode.agent.launcher=/old", "io.quorlite.agent.Main", "run"), List.of(), "/", OLD);
         Release first = Release.FIRST;
@@ -114,7 +114,7 @@ class StandingTest {
     }
 
     @Test
-    void aNodeIsStartedAgainAsItWas() {
+    void preservesArgumentsAndEnvironmentForRestart() {
         Program running = Program.of(
                 List.of(
                         "/jdk/bin/java",

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Whose service a process is, by its control groups. */
+/** Tests finding a process's systemd service from its cgroups. */
 class SupervisorTest {
     @Test
-    void isAServiceAndNoSession() {
+    void detectsServiceButNotLoginSession() {
         assertThat(Supervisor.service(List.of("0::/system.slice/store.service")))
                 .contains("store.service");
         assertThat(Supervisor.service(List.of("4:memory:/", "1:name=systemd:/system.slice/store.service", "0::/")))

@@ -15,7 +15,7 @@ class TurnTest {
     Path temp;
 
     @Test
-    void oneNodeAfterTheOtherAndWhoWasInterruptedStillHasItsTurn() throws Exception {
+    void lockIsExclusiveAndHolderCanReacquireIt() throws Exception {
         try (LiveStore store = new LiveStore(temp);
                 Turn first = new Turn(store.connect(), 0);
                 Turn third = new Turn(store.connect(), 2)) {
@@ -24,7 +24,7 @@ class TurnTest {
             assertThat(third.other()).hasValue(0);
             assertThat(first.other()).isEmpty();
 
-            third.endOwn(); // it has none
+            third.endOwn(); // no effect: this node does not hold the lock
             assertThat(third.take(LONGEST)).isFalse();
             assertThat(first.take(LONGEST)).as("typed again").isTrue();
 

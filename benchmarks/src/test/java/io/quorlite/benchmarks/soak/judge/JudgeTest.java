@@ -15,13 +15,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** An hour of samples made by hand, and what the judge has to say of them. */
+/** Tests leak detection on an hour of synthetic samples. */
 class JudgeTest {
     private static final double HOUR = 3600;
     private static final double PERIOD = 5;
     private static final int SEEDS = 200;
 
-    /** Restarts as in a run of an hour: the node is judged from then on. */
+    /** A restart at the time at which a one-hour run has it. The node is evaluated from then on. */
     private static final Mark RESTART = new Mark(0, 600, 620, false);
 
     @ParameterizedTest
@@ -38,12 +38,12 @@ class JudgeTest {
                 "WRITE_P50",
                 "READ_P99"
             })
-    void flatIsFlat(Quantity quantity) {
+    void constantSeriesIsNotLeak(Quantity quantity) {
         assertThat(rises(quantity, at -> 50)).isFalse();
     }
 
     @Test
-    void noiseIsNoTrend() {
+    void randomNoiseIsNotLeak() {
         for (int seed = 0; seed < SEEDS; seed++) {
             Random random = new Random(seed);
 
@@ -53,9 +53,9 @@ class JudgeTest {
         }
     }
 
-    /** Memory that is taken and given back over minutes: each value depends on the last one. */
+    /** Simulates memory that is allocated and released over minutes, so that each value depends on the previous one. */
     @Test
-    void wanderingIsSeldomATrend() {
+    void autocorrelatedNoiseIsRarelyReportedAsLeak() {
         int risen = 0;
         for (int seed = 0; seed < SEEDS; seed++) {
             Random random = new Random(seed);
@@ -67,7 +67,7 @@ class JudgeTest {
     }
 
     @Test
-    void compactionIsASawTooth() {
+    void compactionSawtoothIsNotLeak() {
         for (double period : new double[] {60, 300, 420, 700}) {
             boolean rises = rises(Quantity.DATABASE, at -> 60 + 30 * (at % period) / period);
 
@@ -76,13 +76,13 @@ class JudgeTest {
     }
 
     @Test
-    void whatCompactionLeavesBehindIsFound() {
+    void detectsGrowthUnderCompactionSawtooth() {
         assertThat(rises(Quantity.DATABASE, at -> 60 + 30 * (at % 300) / 300 + 40 * at / HOUR))
                 .isTrue();
     }
 
     @Test
-    void aSlowLeakIsFound() {
+    void detectsSlowMemoryLeak() {
         for (int seed = 0; seed < SEEDS; seed++) {
             Random random = new Random(seed);
 
@@ -93,12 +93,12 @@ class JudgeTest {
     }
 
     @Test
-    void aDescriptorLostEveryMinuteIsFound() {
+    void detectsOneLeakedDescriptorPerMinute() {
         assertThat(rises(Quantity.DESCRIPTORS, at -> 100 + Math.floor(at / 60))).isTrue();
     }
 
     @Test
-    void aStepIsNoLeak() {
+    void singleStepIsNotLeak() {
         assertThat(rises(Quantity.RESIDENT, at -> at < RESTART.to() ? 200 : 260))
                 .as("with a restart")
                 .isFalse();
@@ -111,13 +111,13 @@ class JudgeTest {
     }
 
     @Test
-    void growthThatComesToRestIsAStart() {
+    void growthThatLevelsOffIsNotLeak() {
         assertThat(rises(Quantity.RESIDENT, at -> 250 - 100 * Math.exp(-Math.max(0, at - RESTART.to()) / 400)))
                 .isFalse();
     }
 
     @Test
-    void latencyIsHeldAgainstWhatTheMachineDid() {
+    void latencyGrowthCountsOnlyRelativeToControl() {
         DoubleUnaryOperator slower = at -> 5 + 10 * at / HOUR;
 
         assertThat(rises(Quantity.WRITE_P50, slower, at -> 1)).isTrue();
@@ -126,7 +126,7 @@ class JudgeTest {
     }
 
     @Test
-    void aRunOfSecondsIsNotJudged() {
+    void tooShortRunIsNotEvaluated() {
         Recording recording = recording(60, Quantity.RESIDENT, at -> at, at -> 1);
 
         assertThat(finding(recording, Quantity.RESIDENT).rise()).isEmpty();

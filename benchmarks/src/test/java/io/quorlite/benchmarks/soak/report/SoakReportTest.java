@@ -34,7 +34,7 @@ class SoakReportTest {
     }
 
     @Test
-    void aRunIsReadBackAsItWas() {
+    void runRoundTripsThroughJson() {
         SoakJson.Run run = new SoakJson.Run(FACTS, LEAKING);
         Verdict verdict = new Verdict(null, Judge.findings(LEAKING));
 
@@ -42,7 +42,7 @@ class SoakReportTest {
     }
 
     @Test
-    void theVerdictNamesWhatRises() {
+    void verdictNamesGrowingQuantity() {
         Verdict verdict = new Verdict(null, Judge.findings(LEAKING));
 
         assertThat(verdict.passed()).isFalse();
@@ -52,7 +52,7 @@ class SoakReportTest {
     }
 
     @Test
-    void aWrongAnswerFailsWhateverRises() {
+    void wrongResponseFailsRun() {
         Verdict verdict = new Verdict("n1 has nothing", List.of());
 
         assertThat(verdict.passed()).isFalse();
@@ -60,7 +60,7 @@ class SoakReportTest {
     }
 
     @Test
-    void thePlotIsXmlWithALineForEachNode() throws Exception {
+    void plotIsWellFormedXmlWithEscapedNodeNames() throws Exception {
         String svg = SoakPlot.of(LEAKING);
 
         Document document = DocumentBuilderFactory.newInstance()

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Watches that tell everything once and in order, and such that do not. */
+/** Tests the watch checker with correct and faulty event sequences. */
 class ChronicleTest {
     private static final ByteString VALUE = ByteString.copyFromUtf8("value");
 
@@ -23,15 +23,15 @@ class ChronicleTest {
     }
 
     @Test
-    void watchesThatAgreeAreRight() {
+    void acceptsConsistentWatches() {
         chronicle.acknowledged(11, "/pods/a", VALUE);
         all.told(List.of(put(11, "/pods/a"), put(12, "/leases/x")));
         pods.told(List.of(put(11, "/pods/a")));
-        pods.told(List.of(put(13, "/pods/b"))); // sooner than the others
+        pods.told(List.of(put(13, "/pods/b"))); // ahead of the other watches
         others.told(List.of(put(11, "/pods/a")));
         others.told(List.of(put(12, "/leases/x"), put(13, "/pods/b")));
         all.told(List.of(put(13, "/pods/b")));
-        chronicle.acknowledged(13, "/pods/b", VALUE); // later than the event
+        chronicle.acknowledged(13, "/pods/b", VALUE); // acknowledged after its event was reported
 
         assertThat(alarm.wrong()).isNull();
         assertThat(heard).hasSize(3);
@@ -40,7 +40,7 @@ class ChronicleTest {
     }
 
     @Test
-    void aRevisionThatNobodyTellsOfIsMissed() {
+    void detectsRevisionGap() {
         all.told(List.of(put(11, "/pods/a")));
         all.told(List.of(put(13, "/pods/c")));
 
@@ -48,7 +48,7 @@ class ChronicleTest {
     }
 
     @Test
-    void aChangeThatOneWatchLeavesOutIsMissed() {
+    void detectsEventMissingFromOneWatch() {
         all.told(List.of(put(11, "/pods/a"), put(12, "/pods/b")));
         pods.told(List.of(put(12, "/pods/b")));
 
@@ -56,7 +56,7 @@ class ChronicleTest {
     }
 
     @Test
-    void progressIsAPromise() {
+    void detectsEventSkippedByProgressNotification() {
         all.told(List.of(put(11, "/pods/a")));
         pods.progress(11);
 
@@ -64,7 +64,7 @@ class ChronicleTest {
     }
 
     @Test
-    void aRepeatedChangeIsWrong() {
+    void detectsDuplicateEvent() {
         all.told(List.of(put(11, "/pods/a")));
         all.told(List.of(put(11, "/pods/a")));
 
@@ -72,7 +72,7 @@ class ChronicleTest {
     }
 
     @Test
-    void watchesMustTellTheSame() {
+    void detectsWatchesThatDisagree() {
         all.told(List.of(put(11, "/pods/a")));
         others.told(List.of(Change.acknowledged(11, "/pods/a", ByteString.copyFromUtf8("another"))));
 
@@ -80,7 +80,7 @@ class ChronicleTest {
     }
 
     @Test
-    void whatWasAcknowledgedMustBeTold() {
+    void detectsAcknowledgedWriteMissingFromWatches() {
         chronicle.acknowledged(11, "/pods/a", VALUE);
         all.told(List.of(put(11, "/pods/b")));
 

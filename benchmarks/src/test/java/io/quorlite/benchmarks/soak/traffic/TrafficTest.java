@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The traffic on one store in this process, asked under three names. */
+/** Runs the soak traffic against one in-process store, through three clients that stand in for three members. */
 @RealTime
 @SafetyVerdict
 @SingleJdk
@@ -60,7 +60,7 @@ class TrafficTest {
     }
 
     @Test
-    void everyAnswerOfTheStoreIsRight() throws Exception {
+    void correctStoreRaisesNoAlarm() throws Exception {
         try (Traffic traffic = new Traffic(apis, alarm, 1, 1)) {
             traffic.start(PER_SECOND);
             awaitAnswered(traffic, 2 * PER_SECOND);
@@ -72,7 +72,7 @@ class TrafficTest {
     }
 
     @Test
-    void anObjectThatChangesByItselfIsNoticed() throws Exception {
+    void detectsObjectChangedByAnotherClient() throws Exception {
         try (Traffic traffic = new Traffic(apis, alarm, 60, 60)) {
             traffic.start(PER_SECOND);
             awaitAnswered(traffic, PER_SECOND);
