@@ -388,8 +388,7 @@ final class ClientSession implements Session {
     @Override
     public boolean answers(int timeoutMillis) {
         if (closed || ended || inTransaction) {
-            return !closed
-                    && !ended; // a failing probe would abort the transaction without the client noticing
+            return !closed && !ended; // a failing probe would abort the transaction without the client noticing
         }
         try {
             execute(new Request("SELECT 1", Request.of("").parameters(), 1, timeoutMillis, ANY_STATE));

@@ -37,21 +37,34 @@ final class DatastoreSimulation {
     /**
      * @param calls how many calls clients made
      * @param revision the highest revision that a client saw
- * @param sqlWrites how many writes to SQL databases were kept
+     * @param sqlWrites how many writes to SQL databases were kept
      * @param tooLarge the kinds of failure of writes whose results exceeded the heap
      */
     record Outcome(
-            List<String> breaches, List<String> trace, int calls, long entries, long revision, int sqlWrites, Set<Kind> tooLarge) {}
+            List<String> breaches,
+            List<String> trace,
+            int calls,
+            long entries,
+            long revision,
+            int sqlWrites,
+            Set<Kind> tooLarge) {}
 
     private final Simulation simulation;
     private final SimulatedCluster cluster;
     private final SimulatedClients clients;
     private final @Nullable SimulatedSqlClients sqlClients; // where databases are SQLite's
     private final @Nullable SimulatedBackup backup;
-private final List<SimulatedWatcher> watchers = new ArrayList<>();
+    private final List<SimulatedWatcher> watchers = new ArrayList<>();
     private boolean healing;
 
-    private DatastoreSimulation(long seed, SimulationMutant mutant, boolean sqlite, boolean tracing, @Nullable SimulatedBackup backup, Path root) { this.backup = backup;
+    private DatastoreSimulation(
+            long seed,
+            SimulationMutant mutant,
+            boolean sqlite,
+            boolean tracing,
+            @Nullable SimulatedBackup backup,
+            Path root) {
+        this.backup = backup;
         this.simulation = new Simulation(seed, tracing);
         this.cluster = new SimulatedCluster(simulation, mutant, root, sqlite);
         this.clients =
@@ -60,13 +73,16 @@ private final List<SimulatedWatcher> watchers = new ArrayList<>();
     }
 
     static Outcome run(long seed, SimulationMutant mutant, boolean sqlite, boolean tracing) {
-return run(seed, mutant, sqlite, tracing, null);
-}
+        return run(seed, mutant, sqlite, tracing, null);
+    }
 
-/** Runs on SQLite, and restores {@code backup} during the faults. */
-static Outcome runWithRestore(long seed, SimulatedBackup backup) { return run(seed, SimulationMutant.NONE, true, false, backup); }
+    /** Runs on SQLite, and restores {@code backup} during the faults. */
+    static Outcome runWithRestore(long seed, SimulatedBackup backup) {
+        return run(seed, SimulationMutant.NONE, true, false, backup);
+    }
 
-private static Outcome run(long seed, SimulationMutant mutant, boolean sqlite, boolean tracing, @Nullable SimulatedBackup backup) {
+    private static Outcome run(
+            long seed, SimulationMutant mutant, boolean sqlite, boolean tracing, @Nullable SimulatedBackup backup) {
         Path root;
         try {
             root = Files.createTempDirectory(fastDirectory(), "quorlite-simulation");
@@ -92,18 +108,25 @@ private static Outcome run(long seed, SimulationMutant mutant, boolean sqlite, b
         if (sqlClients != null) {
             sqlClients.start();
         }
-        SimulatedRestore restore = backup == null ? null : new SimulatedRestore(simulation, cluster, backup, () -> clients.restored(SimulatedRestore.REVISION));
-if (restore != null) { restore.start(); }
-simulation.after(0, this::watch);
+        SimulatedRestore restore = backup == null
+                ? null
+                : new SimulatedRestore(simulation, cluster, backup, () -> clients.restored(SimulatedRestore.REVISION));
+        if (restore != null) {
+            restore.start();
+        }
+        simulation.after(0, this::watch);
         simulation.after(simulation.between(0, Simulation.SECOND), this::fault);
         simulation.run(simulation.between(4, 12) * Simulation.SECOND);
-        if (restore != null) { restore.stop(); }
-heal();
+        if (restore != null) {
+            restore.stop();
+        }
+        heal();
         return new Outcome(
                 verdict(),
                 simulation.trace(),
                 clients.calls().size(),
-                cluster.group().lastIndex(), clients.floor(),
+                cluster.group().lastIndex(),
+                clients.floor(),
                 sqlClients == null ? 0 : sqlClients.count(SteppedWrite.End.KEPT),
                 clients.calls().stream()
                         .filter(call -> call.resultTooLarge)
@@ -222,7 +245,8 @@ heal();
 
     private List<String> verdict() {
         List<String> breaches = new ArrayList<>(cluster.breaches());
-        breaches.addAll(new SimulationVerdict(cluster.committed(), clients.calls(), backup).breaches(watchers, List.copyOf(cluster.members())));
+        breaches.addAll(new SimulationVerdict(cluster.committed(), clients.calls(), backup)
+                .breaches(watchers, List.copyOf(cluster.members())));
         if (!cluster.hasLeader()) {
             breaches.add("converge: no leader");
         }

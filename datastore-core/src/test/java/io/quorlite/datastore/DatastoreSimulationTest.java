@@ -1,5 +1,4 @@
 package io.quorlite.datastore;
-import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -18,6 +17,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -31,7 +31,7 @@ class DatastoreSimulationTest {
     private static final Logger log = LoggerFactory.getLogger("simulation");
     private static final int SEEDS = 400;
     private static final int SQLITE_SEEDS = 12;
-private static final int RESTORE_SEEDS = 12;
+    private static final int RESTORE_SEEDS = 12;
     private static final int MUTANT_SEEDS = 60;
 
     private static final double MINUTES = 0.7; // some thousand seeds
@@ -66,19 +66,19 @@ private static final int RESTORE_SEEDS = 12;
     }
 
     @ParameterizedTest
-@ValueSource(booleans = {false, true})
-void restoresBackupDuringFaults(boolean viaEtcd, @TempDir Path folder) throws IOException {
-SimulatedBackup backup = SimulatedBackup.create(folder, viaEtcd);
-long revision = 0;
-for (long seed : Seeds.take(RESTORE_SEEDS)) {
-DatastoreSimulation.Outcome outcome = DatastoreSimulation.runWithRestore(viaEtcd ? -seed : seed, backup);
-assertThat(outcome.breaches()).as("seed %d with a restore", seed).isEmpty();
-revision = Math.max(revision, outcome.revision());
-}
-assertThat(revision).as("the highest revision of all runs").isGreaterThan(SimulatedRestore.REVISION);
-}
+    @ValueSource(booleans = {false, true})
+    void restoresBackupDuringFaults(boolean viaEtcd, @TempDir Path folder) throws IOException {
+        SimulatedBackup backup = SimulatedBackup.create(folder, viaEtcd);
+        long revision = 0;
+        for (long seed : Seeds.take(RESTORE_SEEDS)) {
+            DatastoreSimulation.Outcome outcome = DatastoreSimulation.runWithRestore(viaEtcd ? -seed : seed, backup);
+            assertThat(outcome.breaches()).as("seed %d with a restore", seed).isEmpty();
+            revision = Math.max(revision, outcome.revision());
+        }
+        assertThat(revision).as("the highest revision of all runs").isGreaterThan(SimulatedRestore.REVISION);
+    }
 
-/** Guards against a workload that no longer reaches both outcomes of a result that exceeds the heap. */
+    /** Guards against a workload that no longer reaches both outcomes of a result that exceeds the heap. */
     @Test
     void rejectsSomeHugeResultsAndDropsOthersAfterTheCommit() {
         Set<Kind> missing = EnumSet.of(Kind.REQUEST_TOO_LARGE, Kind.OUTCOME_UNKNOWN);

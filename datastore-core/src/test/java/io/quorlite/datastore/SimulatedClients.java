@@ -1,6 +1,4 @@
 package io.quorlite.datastore;
-import java.util.Set;
-import java.util.HashSet;
 
 import io.quorlite.command.Command;
 import io.quorlite.datastore.DatastoreException.Kind;
@@ -18,7 +16,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
@@ -29,7 +29,7 @@ final class SimulatedClients {
     private static final int KEYS = 6;
     private static final int LARGE_PUTS = 100;
     private static final int LARGE_READS = 28;
-private static final Bytes IMPORT_MARKER = Bytes.utf8("k/importing");
+    private static final Bytes IMPORT_MARKER = Bytes.utf8("k/importing");
 
     private final Simulation simulation;
     private final SimulatedCluster cluster;
@@ -37,7 +37,7 @@ private static final Bytes IMPORT_MARKER = Bytes.utf8("k/importing");
     private final List<Long> leases = new ArrayList<>(); // asked for and not yet revoked by a client
     private final TreeMap<String, Long> localFloors = new TreeMap<>();
     private final Deque<Request> probes = new ArrayDeque<>(); // sent before any random request
-private final Set<Request> importSteps = new HashSet<>();
+    private final Set<Request> importSteps = new HashSet<>();
     private final LongConsumer onBoundary;
     private long floor = 1;
     private long lastTwice; // the newest revision known whose transaction wrote a key twice
@@ -118,7 +118,9 @@ private final Set<Request> importSteps = new HashSet<>();
                 probeBoundary(compact.revision());
             }
             long seen = revisionOf(result);
-if (importSteps.remove(call.request) && result instanceof TxnResult txn && txn.succeeded()) { continueImport(call.number, txn); }
+            if (importSteps.remove(call.request) && result instanceof TxnResult txn && txn.succeeded()) {
+                continueImport(call.number, txn);
+            }
             boolean local = call.request instanceof Request.Read read && read.level() == ReadLevel.SERIALIZABLE;
             if (local) {
                 localFloors.merge(call.member, seen, Math::max);
@@ -136,37 +138,44 @@ if (importSteps.remove(call.request) && result instanceof TxnResult txn && txn.s
     }
 
     /** Notes that a restore was acknowledged, and probes the revision at which the cluster continues. */
-void restored(long revision) {
-floor = Math.max(floor, revision);
-compacted = Math.max(compacted, revision);
-probeBoundary(revision);
-}
+    void restored(long revision) {
+        floor = Math.max(floor, revision);
+        compacted = Math.max(compacted, revision);
+        probeBoundary(revision);
+    }
 
-/** Returns the first transaction of an import, which creates the marker key unless another import has done so. */
-private Request beginImport(Bytes mark) {
-Compare empty = Compare.modRevision(IMPORT_MARKER, 0);
-return importStep(new Txn(List.of(empty), List.of(Op.Put.of(IMPORT_MARKER, mark)), List.of()));
-}
+    /** Returns the first transaction of an import, which creates the marker key unless another import has done so. */
+    private Request beginImport(Bytes mark) {
+        Compare empty = Compare.modRevision(IMPORT_MARKER, 0);
+        return importStep(new Txn(List.of(empty), List.of(Op.Put.of(IMPORT_MARKER, mark)), List.of()));
+    }
 
-/** Queues the next transaction of an import, guarded by the marker's revision as in {@code node-agent import}, or the final probes. */
-private void continueImport(int number, TxnResult previous) {
-List<Compare> guard = List.of(Compare.modRevision(IMPORT_MARKER, previous.revision()));
-List<Op> ops = new ArrayList<>();
-if (previous.results().get(0) instanceof OpResult.DeleteRange) { probeBoundary(previous.revision()); return; }
-if (previous.results().size() == 1) {
-for (int i = 0; i < KEYS; i++) { ops.add(Op.Put.of(Bytes.utf8("k" + i), Bytes.utf8("#" + number))); }
-ops.add(Op.Put.of(IMPORT_MARKER, Bytes.utf8("#" + number)));
-} else { ops.add(new Op.DeleteRange(KeyRange.single(IMPORT_MARKER), false)); }
-probes.add(importStep(new Txn(guard, ops, List.of())));
-}
+    /** Queues the next transaction of an import, guarded by the marker's revision as in {@code node-agent import}, or the final probes. */
+    private void continueImport(int number, TxnResult previous) {
+        List<Compare> guard = List.of(Compare.modRevision(IMPORT_MARKER, previous.revision()));
+        List<Op> ops = new ArrayList<>();
+        if (previous.results().get(0) instanceof OpResult.DeleteRange) {
+            probeBoundary(previous.revision());
+            return;
+        }
+        if (previous.results().size() == 1) {
+            for (int i = 0; i < KEYS; i++) {
+                ops.add(Op.Put.of(Bytes.utf8("k" + i), Bytes.utf8("#" + number)));
+            }
+            ops.add(Op.Put.of(IMPORT_MARKER, Bytes.utf8("#" + number)));
+        } else {
+            ops.add(new Op.DeleteRange(KeyRange.single(IMPORT_MARKER), false));
+        }
+        probes.add(importStep(new Txn(guard, ops, List.of())));
+    }
 
-private Request importStep(Txn txn) {
-Request step = new Request.Write(new Command.Write(txn));
-importSteps.add(step);
-return step;
-}
+    private Request importStep(Txn txn) {
+        Request step = new Request.Write(new Command.Write(txn));
+        importSteps.add(step);
+        return step;
+    }
 
-/** Queues a read and a hash at a boundary revision and at each of its neighbours. */
+    /** Queues a read and a hash at a boundary revision and at each of its neighbours. */
     private void probeBoundary(long revision) {
         for (long probed = Math.max(1, revision - 1); probed <= revision + 1; probed++) {
             ReadLevel level = simulation.chance(0.5) ? ReadLevel.LINEARIZABLE : ReadLevel.SERIALIZABLE;
@@ -205,7 +214,10 @@ return step;
     }
 
     private Request request(int number) {
-        int dice = simulation.random().nextInt(100); if (dice == 0) { return beginImport(Bytes.utf8("#" + number)); } else if (dice < 55) {
+        int dice = simulation.random().nextInt(100);
+        if (dice == 0) {
+            return beginImport(Bytes.utf8("#" + number));
+        } else if (dice < 55) {
             return new Request.Write(write(dice, number));
         } else if (dice < 80) {
             return new Request.Read(Op.Range.of(range()), ReadLevel.LINEARIZABLE);

@@ -230,9 +230,11 @@ final class SimulatedMember {
     }
 
     /** Runs {@code action}, which submits work to the SQL databases and waits for that work. */
-void withImmediateSql(Runnable action) { Objects.requireNonNull(sql).runImmediatelyDuring(action); }
+    void withImmediateSql(Runnable action) {
+        Objects.requireNonNull(sql).runImmediatelyDuring(action);
+    }
 
-long persisted(long index) {
+    long persisted(long index) {
         sqlFiles.keep();
         persistedIndex = Math.max(persistedIndex, index);
         return index;

@@ -1,7 +1,7 @@
 package io.quorlite.datastore;
-import io.quorlite.command.RestoreStep;
-import io.quorlite.command.CommandCodec;
 
+import io.quorlite.command.CommandCodec;
+import io.quorlite.command.RestoreStep;
 import io.quorlite.replication.CommittedEntry;
 import io.quorlite.replication.DatabaseCopy;
 import io.quorlite.replication.Member;
@@ -53,12 +53,19 @@ final class SimulatedReplica implements Replica {
         if (member.takeWantsCopy()) {
             installCopyOfAnother();
         }
-        if (entries.stream().anyMatch(SimulatedReplica::loadsBackup)) { member.withImmediateSql(() -> real.apply(entries)); } else { real.apply(entries); }
-reached(); }
+        if (entries.stream().anyMatch(SimulatedReplica::loadsBackup)) {
+            member.withImmediateSql(() -> real.apply(entries));
+        } else {
+            real.apply(entries);
+        }
+        reached();
+    }
 
-private static boolean loadsBackup(CommittedEntry entry) {
-return entry.data().length > 0 && CommandCodec.decode(entry.data()).stream().anyMatch(proposal -> proposal.command() instanceof RestoreStep.Load);
-}
+    private static boolean loadsBackup(CommittedEntry entry) {
+        return entry.data().length > 0
+                && CommandCodec.decode(entry.data()).stream()
+                        .anyMatch(proposal -> proposal.command() instanceof RestoreStep.Load);
+    }
 
     private void reached() {
         cluster.committed()

@@ -1,9 +1,9 @@
 package io.quorlite.datastore;
-import io.quorlite.command.RestoreStep;
 
 import io.quorlite.command.Command;
 import io.quorlite.command.CommandCodec;
 import io.quorlite.command.Proposal;
+import io.quorlite.command.RestoreStep;
 import io.quorlite.datastore.DatastoreException.Kind;
 import io.quorlite.datastore.SimulatedCall.Request;
 import io.quorlite.mvcc.Bytes;
@@ -65,14 +65,15 @@ final class SimulationVerdict {
     private final Map<String, HeapLimits> heaps = new HashMap<>();
     private final Map<HashedRevisions, Integer> hashes = new HashMap<>();
     private final List<String> breaches = new ArrayList<>();
-private final @Nullable SimulatedBackup backup;
-/** The bytes of the backup that the log has delivered; -1 if no restore is in progress. */
-private long staged = -1;
+    private final @Nullable SimulatedBackup backup;
+    /** The bytes of the backup that the log has delivered; -1 if no restore is in progress. */
+    private long staged = -1;
 
-private boolean loading;
+    private boolean loading;
 
     /** @param backup the backup that the run restores; null if there is no restore */
-SimulationVerdict(CommittedLog log, List<SimulatedCall> calls, @Nullable SimulatedBackup backup) { this.backup = backup;
+    SimulationVerdict(CommittedLog log, List<SimulatedCall> calls, @Nullable SimulatedBackup backup) {
+        this.backup = backup;
         this.log = log;
         this.calls = calls;
     }
@@ -108,31 +109,42 @@ SimulationVerdict(CommittedLog log, List<SimulatedCall> calls, @Nullable Simulat
                 placed.computeIfAbsent(command, c -> new ArrayList<>()).add(apply(command, entry.index(), false));
             }
         }
-if (loading) { load(log.appendedNanos(entry.index())); }
-}
+        if (loading) {
+            load(log.appendedNanos(entry.index()));
+        }
+    }
 
-private void stage(RestoreStep step) {
-if (step instanceof RestoreStep.Begin) { staged = Math.max(staged, 0); }
-else if (step instanceof RestoreStep.Piece piece) { staged += piece.offset() == staged ? piece.data().length() : 0; }
-else if (step instanceof RestoreStep.Load load) { loading |= staged == Objects.requireNonNull(backup).content().length() && load.revision() > model.current(); }
-else { staged = -1; }
-}
+    private void stage(RestoreStep step) {
+        if (step instanceof RestoreStep.Begin) {
+            staged = Math.max(staged, 0);
+        } else if (step instanceof RestoreStep.Piece piece) {
+            staged += piece.offset() == staged ? piece.data().length() : 0;
+        } else if (step instanceof RestoreStep.Load load) {
+            loading |= staged == Objects.requireNonNull(backup).content().length() && load.revision() > model.current();
+        } else {
+            staged = -1;
+        }
+    }
 
-/** Replaces the model's keys and leases with those of the backup, as members do at the end of the log entry. */
-private void load(long nowNanos) {
-loading = false;
-staged = -1;
-TreeMap<Bytes, KeyValue> restored = new TreeMap<>();
-Objects.requireNonNull(backup).keys().forEach(kv -> restored.put(kv.key(), kv));
-model.states.put(SimulatedRestore.REVISION, restored);
-model.compacted = SimulatedRestore.REVISION;
-model.leases.forEach(lease -> ends.put(lease, new End(nowNanos, false)));
-model.leases.clear();
-model.grant(SimulatedBackup.LEASE);
-grants.put(SimulatedBackup.LEASE, new Grant(SimulatedBackup.LEASE_SECONDS, nowNanos));
-// A watch that continues across the restore misses these events, which no member can send.
-long before = SimulatedRestore.REVISION - 1;
-events.put(before, restored.keySet().stream().map(key -> new KeyEvent(KeyValue.tombstone(key, before), 0, null)).toList());
+    /** Replaces the model's keys and leases with those of the backup, as members do at the end of the log entry. */
+    private void load(long nowNanos) {
+        loading = false;
+        staged = -1;
+        TreeMap<Bytes, KeyValue> restored = new TreeMap<>();
+        Objects.requireNonNull(backup).keys().forEach(kv -> restored.put(kv.key(), kv));
+        model.states.put(SimulatedRestore.REVISION, restored);
+        model.compacted = SimulatedRestore.REVISION;
+        model.leases.forEach(lease -> ends.put(lease, new End(nowNanos, false)));
+        model.leases.clear();
+        model.grant(SimulatedBackup.LEASE);
+        grants.put(SimulatedBackup.LEASE, new Grant(SimulatedBackup.LEASE_SECONDS, nowNanos));
+        // A watch that continues across the restore misses these events, which no member can send.
+        long before = SimulatedRestore.REVISION - 1;
+        events.put(
+                before,
+                restored.keySet().stream()
+                        .map(key -> new KeyEvent(KeyValue.tombstone(key, before), 0, null))
+                        .toList());
     }
 
     private Placed apply(Command command, long index, boolean byTheLeader) {
@@ -151,7 +163,9 @@ events.put(before, restored.keySet().stream().map(key -> new KeyEvent(KeyValue.t
             } else if (command instanceof Command.Compact compact) {
                 result = model.compact(compact.revision());
                 compactions.add(compact.revision());
-            } else if (command instanceof RestoreStep step) { stage(step); }
+            } else if (command instanceof RestoreStep step) {
+                stage(step);
+            }
         } catch (MvccException refused) {
             return new Placed(index, null, refused.kind(), false);
         }

@@ -29,7 +29,7 @@ public final class SimulatedExecutor extends AbstractExecutorService implements 
     private boolean running;
     private boolean shutdown;
     private boolean killed;
-private boolean immediate;
+    private boolean immediate;
 
     public SimulatedExecutor(Simulation simulation, boolean ordered, BooleanSupplier paused) {
         this.simulation = simulation;
@@ -61,8 +61,11 @@ private boolean immediate;
             simulation.after(pause(), () -> runWhenAwake(task));
             return;
         }
-        if (immediate) { task.run(); return; }
-queue.add(task);
+        if (immediate) {
+            task.run();
+            return;
+        }
+        queue.add(task);
         if (!running) {
             running = true;
             simulation.after(pause(), this::runNext);
@@ -77,13 +80,17 @@ queue.add(task);
     }
 
     /** Runs {@code action}, which blocks until this executor's tasks are done, by running those tasks in the calling thread. */
-public void runImmediatelyDuring(Runnable action) {
-finish();
-immediate = true;
-try { action.run(); } finally { immediate = false; }
-}
+    public void runImmediatelyDuring(Runnable action) {
+        finish();
+        immediate = true;
+        try {
+            action.run();
+        } finally {
+            immediate = false;
+        }
+    }
 
-private long pause() {
+    private long pause() {
         return simulation.between(0, pauseNanosMax);
     }
 

@@ -1,5 +1,4 @@
 package io.quorlite.faults;
-import java.util.Set;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -7,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -18,9 +18,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NodeProcess implements AutoCloseable {
     private static final long STOP_SECONDS = 20;
-/** The JVM's exit code when it runs out of memory, and those for SIGILL, SIGABRT, SIGBUS and SIGSEGV. */
-private static final Set<Integer> CRASH_CODES = Set.of(3, 132, 134, 135, 139);
-
+    /** The JVM's exit code when it runs out of memory, and those for SIGILL, SIGABRT, SIGBUS and SIGSEGV. */
+    private static final Set<Integer> CRASH_CODES = Set.of(3, 132, 134, 135, 139);
 
     private final String name;
     private final Path launcher;
@@ -30,7 +29,7 @@ private static final Set<Integer> CRASH_CODES = Set.of(3, 132, 134, 135, 139);
     private Path home;
     private @Nullable Process process;
     private int starts;
-private final List<String> crashes = new ArrayList<>();
+    private final List<String> crashes = new ArrayList<>();
 
     /** @param options of {@code node-agent run}, without name and data directory */
     public NodeProcess(String name, Path launcher, Path folder, List<String> options) {
@@ -64,7 +63,7 @@ private final List<String> crashes = new ArrayList<>();
             throw new IllegalStateException(name + " runs already");
         }
         noteCrash();
-Files.createDirectories(folder);
+        Files.createDirectories(folder);
         Files.createDirectories(home);
         starts++;
         List<String> command = new ArrayList<>(List.of(
@@ -82,14 +81,18 @@ Files.createDirectories(folder);
     }
 
     /** Describes each run of the node that ended in a JVM crash. Such a crash may leave nothing in the log. */
-public List<String> crashes() { noteCrash(); return crashes.stream().distinct().toList(); }
+    public List<String> crashes() {
+        noteCrash();
+        return crashes.stream().distinct().toList();
+    }
 
-private void noteCrash() {
-if (process != null && !process.isAlive() && CRASH_CODES.contains(process.exitValue())) {
-crashes.add(name + " crashed with exit code " + process.exitValue() + "; see " + log().getFileName()); }
-}
+    private void noteCrash() {
+        if (process != null && !process.isAlive() && CRASH_CODES.contains(process.exitValue())) {
+            crashes.add(name + " crashed with exit code " + process.exitValue() + "; see " + log().getFileName());
+        }
+    }
 
-public boolean isAlive() {
+    public boolean isAlive() {
         return process != null && process.isAlive();
     }
 

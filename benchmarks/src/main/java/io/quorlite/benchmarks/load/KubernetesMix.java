@@ -110,8 +110,7 @@ public final class KubernetesMix implements Operation {
         public void onNext(WatchResponse response) {
             if (!ended && requests != null) {
                 ended = true;
-                requests.cancel(
-                        "seen", null); // cancel, because the server keeps sending events after a half-close
+                requests.cancel("seen", null); // cancel, because the server keeps sending events after a half-close
                 done.succeeded(rows);
             }
         }

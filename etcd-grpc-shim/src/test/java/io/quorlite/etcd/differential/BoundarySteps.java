@@ -41,12 +41,12 @@ final class BoundarySteps {
                 .build()));
 
         steps.addAll(probes(later));
-return steps;
-}
+        return steps;
+    }
 
-/** Returns reads, hashes and watches around the revision that is {@code later} below the current one, and then a write. */
-List<Step> probes(int later) {
-List<Step> probes = new ArrayList<>();
+    /** Returns reads, hashes and watches around the revision that is {@code later} below the current one, and then a write. */
+    List<Step> probes(int later) {
+        List<Step> probes = new ArrayList<>();
         for (int offset = -1; offset <= 1; offset++) {
             long ahead = offset - later;
             boolean prevKv = random.nextBoolean();
@@ -57,7 +57,8 @@ List<Step> probes = new ArrayList<>();
                     revision -> watch(revision + ahead).setPrevKv(prevKv).build()));
         }
         Collections.shuffle(probes, random);
-        probes.add(call(put("a"))); return probes;
+        probes.add(call(put("a")));
+        return probes;
     }
 
     private static Step call(Message request) {

@@ -57,8 +57,8 @@ class DifferentialTest {
     /** One sequence in this many ends with requests at the boundary of a compaction. */
     private static final int BOUNDARY_EVERY = 8;
 
-/** One sequence in this many ends with an import. */
-private static final int IMPORT_EVERY = 16;
+    /** One sequence in this many ends with an import. */
+    private static final int IMPORT_EVERY = 16;
 
     private static final int TRIES = 20;
 
@@ -163,7 +163,9 @@ private static final int IMPORT_EVERY = 16;
         if (boundary.nextInt(BOUNDARY_EVERY) == 0) {
             sequence.addAll(new BoundarySteps(boundary).steps());
         }
-if (boundary.nextInt(IMPORT_EVERY) == 0) { sequence.addAll(new ImportSteps(boundary).steps()); }
+        if (boundary.nextInt(IMPORT_EVERY) == 0) {
+            sequence.addAll(new ImportSteps(boundary).steps());
+        }
         return sequence;
     }
 

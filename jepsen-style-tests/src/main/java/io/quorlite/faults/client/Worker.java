@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Worker implements AutoCloseable {
     private static final int REST_MILLIS_MAX = 200;
-private static final int SET_UP_RETRIES = 50;
+    private static final int SET_UP_RETRIES = 50;
 
     private final HistoryRecorder history;
     private final Cluster cluster;
@@ -128,13 +128,15 @@ private static final int SET_UP_RETRIES = 50;
     }
 
     /** Retries an idempotent call until it succeeds. For setting up a run, while the cluster is healthy. */
-public Response callUntilOk(StoreRequest request) throws InterruptedException {
-Result result = call(request);
-for (int i = 0; i < SET_UP_RETRIES && !result.isOk(); i++) { result = call(request); }
-return result.answer();
-}
+    public Response callUntilOk(StoreRequest request) throws InterruptedException {
+        Result result = call(request);
+        for (int i = 0; i < SET_UP_RETRIES && !result.isOk(); i++) {
+            result = call(request);
+        }
+        return result.answer();
+    }
 
-/** One call, at once. */
+    /** One call, at once. */
     public Result callNow(StoreRequest request, Duration limit) {
         NodeClient client = cluster.client(node);
         history.invoked(process, client.node(), request);

@@ -1,8 +1,8 @@
 package io.quorlite.faults.cluster;
-import io.quorlite.faults.Command;
 
 import io.grpc.StatusRuntimeException;
 import io.quorlite.etcd.proto.rpc.StatusResponse;
+import io.quorlite.faults.Command;
 import io.quorlite.faults.NodeProcess;
 import io.quorlite.faults.Waiting;
 import io.quorlite.faults.client.ClientKeys;
@@ -42,7 +42,7 @@ public final class FaultCluster implements Worker.Cluster, AutoCloseable {
      * @param joining whether it is made by {@code init} and {@code join}, so that members can go and come, in TLS; its links
      *     are then out of reach
      * @param commands whether {@link #command} is used, which needs a short path for the nodes' sockets
- * @param javaOptions further options for the JVM of each node, by its number; empty for none
+     * @param javaOptions further options for the JVM of each node, by its number; empty for none
      */
     public record Plan(
             Path launcher,
@@ -52,13 +52,17 @@ public final class FaultCluster implements Worker.Cluster, AutoCloseable {
             boolean disks,
             boolean clocks,
             int rate,
-            boolean joining, boolean commands, List<String> javaOptions) {
+            boolean joining,
+            boolean commands,
+            List<String> javaOptions) {
         public Plan {
             options = List.copyOf(options);
             javaOptions = List.copyOf(javaOptions);
         }
 
-boolean usesSockets() { return joining || commands; }
+        boolean usesSockets() {
+            return joining || commands;
+        }
     }
 
     private final Plan plan;
@@ -201,15 +205,27 @@ boolean usesSockets() { return joining || commands; }
     }
 
     /** Runs a {@code node-agent} command against the admin socket of a node. The command fails if that node is down. */
-public Command command(int node, List<String> words) throws InterruptedException {
-Path directory = nodes.get(node).dataDirectory();
-List<String> all = new ArrayList<>(words);
-all.addAll(List.of("--data-dir", directory.toString(), "--endpoint", "unix://" + directory.resolve("run/admin.sock"), "--timeout", "10s"));
-try { return Command.run(plan.launcher(), Files.createDirectories(plan.folder().resolve("logs/commands")), all.toArray(String[]::new)); }
-catch (IOException e) { throw new UncheckedIOException(e); }
-}
+    public Command command(int node, List<String> words) throws InterruptedException {
+        Path directory = nodes.get(node).dataDirectory();
+        List<String> all = new ArrayList<>(words);
+        all.addAll(List.of(
+                "--data-dir",
+                directory.toString(),
+                "--endpoint",
+                "unix://" + directory.resolve("run/admin.sock"),
+                "--timeout",
+                "10s"));
+        try {
+            return Command.run(
+                    plan.launcher(),
+                    Files.createDirectories(plan.folder().resolve("logs/commands")),
+                    all.toArray(String[]::new));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
 
-public Path folder() {
+    public Path folder() {
         return plan.folder();
     }
 

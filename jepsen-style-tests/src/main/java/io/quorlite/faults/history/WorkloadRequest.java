@@ -35,17 +35,17 @@ public sealed interface WorkloadRequest extends Request {
     /** Gives a lock back; the owner has stopped relying on it before this is invoked. */
     record LockRelease(String lock, String owner) implements WorkloadRequest {}
 
-/**
- * Restores a backup into the running cluster.
- *
- * @param revision the revision at which the cluster continues
- * @param keys the number of keys in the backup
- */
-record Restore(long revision, int keys) implements WorkloadRequest {}
+    /**
+     * Restores a backup into the running cluster.
+     *
+     * @param revision the revision at which the cluster continues
+     * @param keys the number of keys in the backup
+     */
+    record Restore(long revision, int keys) implements WorkloadRequest {}
 
-/** Imports {@code keys} keys into the empty cluster that the restore to {@code restoredRevision} left. */
-record Import(long restoredRevision, int keys) implements WorkloadRequest {}
+    /** Imports {@code keys} keys into the empty cluster that the restore to {@code restoredRevision} left. */
+    record Import(long restoredRevision, int keys) implements WorkloadRequest {}
 
-/** Runs an SQL statement that must not harm a node, whether it succeeds or fails. Long statements are abbreviated. */
-record HostileSql(String sql) implements WorkloadRequest {}
+    /** Runs an SQL statement that must not harm a node, whether it succeeds or fails. Long statements are abbreviated. */
+    record HostileSql(String sql) implements WorkloadRequest {}
 }

@@ -15,7 +15,22 @@ final class Matrix {
     private static final int SOAK_SECONDS = 300;
 
     /** Each workload, under faults that between them stop processes, links and disks, and change members. */
-    private static final List<String> QUICK = List.of("restore kill-leader", "membership none", "hostile kill-one", "append power-majority", "bank kill-all", "kubernetes pause-leader", "watch fsync-fails", "lease kill-leader", "lock partition-halves", "set rolling-restart", "register flip-log-middle", "register mute", "sql-append power-all", "sql-bank disk-full-one", "sql-register partition-leader");
+    private static final List<String> QUICK = List.of(
+            "restore kill-leader",
+            "membership none",
+            "hostile kill-one",
+            "append power-majority",
+            "bank kill-all",
+            "kubernetes pause-leader",
+            "watch fsync-fails",
+            "lease kill-leader",
+            "lock partition-halves",
+            "set rolling-restart",
+            "register flip-log-middle",
+            "register mute",
+            "sql-append power-all",
+            "sql-bank disk-full-one",
+            "sql-register partition-leader");
 
     /** On five nodes. */
     private static final List<String> PAIRS = List.of(

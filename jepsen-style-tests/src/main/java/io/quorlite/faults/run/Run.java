@@ -1,7 +1,7 @@
 package io.quorlite.faults.run;
-import io.quorlite.faults.checkers.revisions.RestoreChecker;
 
 import io.quorlite.faults.checkers.Verdict;
+import io.quorlite.faults.checkers.revisions.RestoreChecker;
 import io.quorlite.faults.checkers.suite.CheckerSuite;
 import io.quorlite.faults.checkers.suite.Workload;
 import io.quorlite.faults.client.Worker;
@@ -61,7 +61,7 @@ public final class Run {
     private final Cell cell;
     private final @Nullable Mutant mutant;
     private final Path folder;
-    
+
     private final List<Verdict> ownVerdicts = new ArrayList<>();
     private final List<String> down = new ArrayList<>();
     private final List<Worker> workers = new ArrayList<>();
@@ -71,7 +71,6 @@ public final class Run {
         this.cell = cell;
         this.mutant = mutant;
         this.folder = folder;
-        
     }
 
     /**
@@ -96,7 +95,9 @@ public final class Run {
                 cell.needs(Need.DISKS),
                 cell.needs(Need.CLOCKS),
                 RATE_PER_SECOND,
-                cell.changesMembers(), cell.workload() == Workload.RESTORE, run.javaOptions());
+                cell.changesMembers(),
+                cell.workload() == Workload.RESTORE,
+                run.javaOptions());
         RunFolder left = RunFolder.create(folder);
         try (FaultCluster cluster = new FaultCluster(plan);
                 HistoryRecorder history = HistoryRecorder.create(left.history(), System::nanoTime)) {
@@ -138,10 +139,12 @@ public final class Run {
     }
 
     private void play(FaultCluster cluster, HistoryRecorder history) throws IOException, InterruptedException {
-        if (cell.workload() == Workload.HOSTILE) { everyNode().forEach(node -> cluster.node(node).setEnvironment("NODE_AGENT_HEAP", "64m")); }
-cluster.startAll();
+        if (cell.workload() == Workload.HOSTILE) {
+            everyNode().forEach(node -> cluster.node(node).setEnvironment("NODE_AGENT_HEAP", "64m"));
+        }
+        cluster.startAll();
         cluster.awaitHealth(everyNode(), START_LIMIT);
-Load load = Loads.of(cell.workload(), cluster);
+        Load load = Loads.of(cell.workload(), cluster);
         Worker first = worker(cluster, history, 0);
         load.setUp(first);
         Watching watching =
@@ -150,9 +153,17 @@ Load load = Loads.of(cell.workload(), cluster);
         watchers.start("watches", 100, () -> watching.look(true));
         LeaderLog leaders = new LeaderLog(cluster, history);
         watchers.start("leaders", 100, leaders::look);
-        harm(cluster, history, load, watching); recover(cluster, history); load.settle(first, watching); watchers.stop(); finish(cluster, history, load, watching);
-List<String> crashes = everyNode().stream().flatMap(node -> cluster.node(node).crashes().stream()).toList();
-if (!crashes.isEmpty()) { ownVerdicts.add(Verdict.invalid("crashes", "no JVM crashes", crashes)); }
+        harm(cluster, history, load, watching);
+        recover(cluster, history);
+        load.settle(first, watching);
+        watchers.stop();
+        finish(cluster, history, load, watching);
+        List<String> crashes = everyNode().stream()
+                .flatMap(node -> cluster.node(node).crashes().stream())
+                .toList();
+        if (!crashes.isEmpty()) {
+            ownVerdicts.add(Verdict.invalid("crashes", "no JVM crashes", crashes));
+        }
     }
 
     /** Load and faults, until the time is over. */
@@ -165,8 +176,8 @@ if (!crashes.isEmpty()) { ownVerdicts.add(Verdict.invalid("crashes", "no JVM cra
             crew.start("worker-" + i, 0, () -> load.step(worker));
         }
         Worker operator = worker(cluster, history, 4);
-crew.start("operator", 1_000, () -> load.operate(operator, watching));
-Compacting compacting = new Compacting(worker(cluster, history, 2));
+        crew.start("operator", 1_000, () -> load.operate(operator, watching));
+        Compacting compacting = new Compacting(worker(cluster, history, 2));
         crew.start("compactor", 1_000, () -> compacting.stepAndProbe(watching));
         Nemesis nemesis = new Nemesis(cluster, history, cell.faults(), cell.seed());
         nemesis.start();
@@ -291,7 +302,7 @@ Compacting compacting = new Compacting(worker(cluster, history, 2));
         return switch (cell.workload()) {
             case REGISTER, MEMBERSHIP, HOSTILE -> List.of(KeyRange.prefix("register/"), KeyRange.prefix("register/1"));
             case RESTORE -> List.of(KeyRange.ALL, KeyRange.prefix(RestoreChecker.WRITTEN));
-case SET -> List.of(KeyRange.prefix("set/"));
+            case SET -> List.of(KeyRange.prefix("set/"));
             case APPEND -> List.of(KeyRange.prefix("list/"), KeyRange.single("list/0-1"));
             case BANK -> List.of(KeyRange.prefix("bank/"), KeyRange.single("bank/account-1"));
             case KUBERNETES -> List.of(KeyRange.prefix("/registry/pods/"), KeyRange.prefix("/registry/pods/01"));

@@ -11,11 +11,11 @@ public interface Load {
     /** One small piece of work, a few calls. */
     void step(Worker worker) throws InterruptedException;
 
-/** Does the work of an operator or of one special client. A single thread calls it repeatedly, beside the steps. */
-default void operate(Worker worker, Watching watching) throws InterruptedException {}
+    /** Does the work of an operator or of one special client. A single thread calls it repeatedly, beside the steps. */
+    default void operate(Worker worker, Watching watching) throws InterruptedException {}
 
-/** Finishes the work of {@link #operate}. Called once, after the cluster has recovered and before the final reads. */
-default void settle(Worker worker, Watching watching) throws InterruptedException {}
+    /** Finishes the work of {@link #operate}. Called once, after the cluster has recovered and before the final reads. */
+    default void settle(Worker worker, Watching watching) throws InterruptedException {}
 
     /** Reads whatever the checkers want read last; called for each node in turn, when the cluster is whole again. */
     default void finalReads(Worker worker) throws InterruptedException {}

@@ -1,23 +1,26 @@
 package io.quorlite.faults.workload;
-import io.quorlite.faults.cluster.FaultCluster;
 
 import io.quorlite.faults.checkers.suite.Workload;
+import io.quorlite.faults.cluster.FaultCluster;
 
 /** Which load is a workload's. */
 public final class Loads {
     private Loads() {}
 
     /** Returns the load of any workload, including one that runs commands on the nodes of {@code cluster}. */
-public static Load of(Workload workload, FaultCluster cluster) { return workload == Workload.RESTORE ? new RestoreLoad(cluster) : of(workload); }
+    public static Load of(Workload workload, FaultCluster cluster) {
+        return workload == Workload.RESTORE ? new RestoreLoad(cluster) : of(workload);
+    }
 
-/** Returns the load of a workload that needs only client connections. */
-public static Load of(Workload workload) {
+    /** Returns the load of a workload that needs only client connections. */
+    public static Load of(Workload workload) {
         return switch (workload) {
             case REGISTER, MEMBERSHIP ->
                 new RegisterLoad((worker, request) -> worker.call(request).response());
             case HOSTILE -> new HostileLoad(of(Workload.REGISTER));
-case RESTORE -> throw new IllegalArgumentException("the restore workload needs a cluster on which to run commands");
-case SET -> new SetLoad();
+            case RESTORE ->
+                throw new IllegalArgumentException("the restore workload needs a cluster on which to run commands");
+            case SET -> new SetLoad();
             case APPEND -> new AppendLoad();
             case BANK -> new BankLoad();
             case KUBERNETES -> new KubernetesLoad();

@@ -1,114 +1,164 @@
 package io.quorlite.faults.workload;
+
+import io.quorlite.faults.Command;
+import io.quorlite.faults.checkers.revisions.RestoreChecker;
+import io.quorlite.faults.client.Worker;
+import io.quorlite.faults.cluster.FaultCluster;
+import io.quorlite.faults.history.KeyRange;
+import io.quorlite.faults.history.Response;
+import io.quorlite.faults.history.StoreRequest;
+import io.quorlite.faults.history.WorkloadRequest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.stream.IntStream;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.ArrayList;
-import io.quorlite.faults.checkers.revisions.RestoreChecker;
-import io.quorlite.faults.cluster.FaultCluster;
-import io.quorlite.faults.Command;
-import io.quorlite.faults.client.Worker;
-import io.quorlite.faults.history.WorkloadRequest;
-import io.quorlite.faults.history.StoreRequest;
-import io.quorlite.faults.history.KeyRange;
-import io.quorlite.faults.history.Response;
 
 /**
  * Clients write unique keys and read all keys, while an operator alternates between two rounds: restoring an empty backup and importing a
  * snapshot of etcd, and restoring a backup with data. Reads, hashes and watches at the boundary revisions follow each command at once.
  */
 final class RestoreLoad implements Load {
-/** More keys than one transaction of an import holds. */
-private static final int KEYS = 150;
-private static final int KEYS_PER_TXN = 50;
-private static final long REVISIONS_PER_RESTORE = 10_000_000;
-private static final int OUTCOME_UNKNOWN = 8;
-private static final int FINAL_ROUNDS_MAX = 10;
+    /** More keys than one transaction of an import holds. */
+    private static final int KEYS = 150;
 
-private final FaultCluster cluster;
-private final Unique unique = new Unique();
-/** Clients hold the read lock while they write. An import holds the write lock, because it needs an empty cluster. */
-private final ReadWriteLock writers = new ReentrantReadWriteLock(true);
+    private static final int KEYS_PER_TXN = 50;
+    private static final long REVISIONS_PER_RESTORE = 10_000_000;
+    private static final int OUTCOME_UNKNOWN = 8;
+    private static final int FINAL_ROUNDS_MAX = 10;
 
-// One thread at a time uses these fields.
-private long dataRevision;
-private int restores;
-private boolean importNext = true;
-private boolean imported;
-/** Whether a restore with an unknown outcome may still take effect. */
-private boolean unsettled;
+    private final FaultCluster cluster;
+    private final Unique unique = new Unique();
+    /** Clients hold the read lock while they write. An import holds the write lock, because it needs an empty cluster. */
+    private final ReadWriteLock writers = new ReentrantReadWriteLock(true);
 
-RestoreLoad(FaultCluster cluster) { this.cluster = cluster; }
+    // One thread at a time uses these fields.
+    private long dataRevision;
+    private int restores;
+    private boolean importNext = true;
+    private boolean imported;
+    /** Whether a restore with an unknown outcome may still take effect. */
+    private boolean unsettled;
 
-@Override public void setUp(Worker worker) throws InterruptedException {
-backUp(worker, "empty.db");
-for (int first = 0; first < KEYS; first += KEYS_PER_TXN) {
-List<StoreRequest> puts = IntStream.range(first, first + KEYS_PER_TXN).mapToObj(i -> RestoreChecker.DATA + i).<StoreRequest>map(key -> new StoreRequest.Put(key, key)).toList();
-dataRevision = worker.callUntilOk(new StoreRequest.Txn(List.of(), puts, List.of())).revision();
-}
-backUp(worker, "data.db");
-backUp(worker, "etcd.db", "--format", "etcd");
-}
+    RestoreLoad(FaultCluster cluster) {
+        this.cluster = cluster;
+    }
 
-private void backUp(Worker worker, String name, String... options) throws InterruptedException {
-List<String> words = new ArrayList<>(List.of("backup", "create", "-f", file(name)));
-words.addAll(List.of(options));
-cluster.command(worker.node(), words).expect(0, String.join(" ", words));
-}
+    @Override
+    public void setUp(Worker worker) throws InterruptedException {
+        backUp(worker, "empty.db");
+        for (int first = 0; first < KEYS; first += KEYS_PER_TXN) {
+            List<StoreRequest> puts = IntStream.range(first, first + KEYS_PER_TXN)
+                    .mapToObj(i -> RestoreChecker.DATA + i)
+                    .<StoreRequest>map(key -> new StoreRequest.Put(key, key))
+                    .toList();
+            dataRevision = worker.callUntilOk(new StoreRequest.Txn(List.of(), puts, List.of()))
+                    .revision();
+        }
+        backUp(worker, "data.db");
+        backUp(worker, "etcd.db", "--format", "etcd");
+    }
 
-private String file(String name) { return cluster.folder().resolve(name).toAbsolutePath().toString(); }
+    private void backUp(Worker worker, String name, String... options) throws InterruptedException {
+        List<String> words = new ArrayList<>(List.of("backup", "create", "-f", file(name)));
+        words.addAll(List.of(options));
+        cluster.command(worker.node(), words).expect(0, String.join(" ", words));
+    }
 
-@Override public void step(Worker worker) throws InterruptedException {
-int dice = worker.random().nextInt(100);
-if (dice < 8) { worker.call(new StoreRequest.Range(KeyRange.ALL, 0, 0, dice < 2, false)); }
-else if (writers.readLock().tryLock(200, TimeUnit.MILLISECONDS)) {
-try { worker.call(new StoreRequest.Put(RestoreChecker.WRITTEN + unique.next(), "")); } finally { writers.readLock().unlock(); }
-}
-}
+    private String file(String name) {
+        return cluster.folder().resolve(name).toAbsolutePath().toString();
+    }
 
-@Override public void operate(Worker worker, Watching watching) throws InterruptedException {
-worker.goToNext();
-if (!importNext) { importNext = restore(worker, watching, "data.db", dataRevision, KEYS); return; }
-writers.writeLock().lockInterruptibly();
-try {
-if (restore(worker, watching, "empty.db", 1, 0)) { importNext = false; importKeys(worker, watching); }
-} finally { writers.writeLock().unlock(); }
-}
+    @Override
+    public void step(Worker worker) throws InterruptedException {
+        int dice = worker.random().nextInt(100);
+        if (dice < 8) {
+            worker.call(new StoreRequest.Range(KeyRange.ALL, 0, 0, dice < 2, false));
+        } else if (writers.readLock().tryLock(200, TimeUnit.MILLISECONDS)) {
+            try {
+                worker.call(new StoreRequest.Put(RestoreChecker.WRITTEN + unique.next(), ""));
+            } finally {
+                writers.readLock().unlock();
+            }
+        }
+    }
 
-/** Runs further rounds until an import has succeeded and no restore can interfere with the final reads. */
-@Override public void settle(Worker worker, Watching watching) throws InterruptedException {
-for (int i = 0; i < FINAL_ROUNDS_MAX && (unsettled || !imported); i++) { importNext = !imported; operate(worker, watching); }
-}
+    @Override
+    public void operate(Worker worker, Watching watching) throws InterruptedException {
+        worker.goToNext();
+        if (!importNext) {
+            importNext = restore(worker, watching, "data.db", dataRevision, KEYS);
+            return;
+        }
+        writers.writeLock().lockInterruptibly();
+        try {
+            if (restore(worker, watching, "empty.db", 1, 0)) {
+                importNext = false;
+                importKeys(worker, watching);
+            }
+        } finally {
+            writers.writeLock().unlock();
+        }
+    }
 
-private boolean restore(Worker worker, Watching watching, String backup, long backupRevision, int keys) throws InterruptedException {
-long revision = ++restores * REVISIONS_PER_RESTORE;
-worker.begin(new WorkloadRequest.Restore(revision, keys));
-Command done = cluster.command(worker.node(), List.of("restore", file(backup), "--yes", "--without-unreachable", "--bump-revision", Long.toString(revision - backupRevision)));
-if (done.exitCode() == OUTCOME_UNKNOWN) { unsettled = true; worker.lose(done.all()); }
-else if (done.exitCode() != 0) { worker.fail(done.all()); }
-else { unsettled = false; worker.succeed(new Response.Done()); probe(worker, watching, revision); }
-return done.exitCode() == 0;
-}
+    /** Runs further rounds until an import has succeeded and no restore can interfere with the final reads. */
+    @Override
+    public void settle(Worker worker, Watching watching) throws InterruptedException {
+        for (int i = 0; i < FINAL_ROUNDS_MAX && (unsettled || !imported); i++) {
+            importNext = !imported;
+            operate(worker, watching);
+        }
+    }
 
-private void importKeys(Worker worker, Watching watching) throws InterruptedException {
-worker.begin(new WorkloadRequest.Import(restores * REVISIONS_PER_RESTORE, KEYS));
-Command done = cluster.command(worker.node(), List.of("import", "--from", file("etcd.db"), "--yes"));
-if (done.exitCode() != 0) { worker.lose(done.all()); // some keys may have been copied
-return; }
-imported = true;
-worker.succeed(new Response.Done());
-Worker.Result read = worker.call(new StoreRequest.Range(KeyRange.ALL));
-if (read.isOk()) { probe(worker, watching, read.range().revision()); }
-}
+    private boolean restore(Worker worker, Watching watching, String backup, long backupRevision, int keys)
+            throws InterruptedException {
+        long revision = ++restores * REVISIONS_PER_RESTORE;
+        worker.begin(new WorkloadRequest.Restore(revision, keys));
+        Command done = cluster.command(
+                worker.node(),
+                List.of(
+                        "restore",
+                        file(backup),
+                        "--yes",
+                        "--without-unreachable",
+                        "--bump-revision",
+                        Long.toString(revision - backupRevision)));
+        if (done.exitCode() == OUTCOME_UNKNOWN) {
+            unsettled = true;
+            worker.lose(done.all());
+        } else if (done.exitCode() != 0) {
+            worker.fail(done.all());
+        } else {
+            unsettled = false;
+            worker.succeed(new Response.Done());
+            probe(worker, watching, revision);
+        }
+        return done.exitCode() == 0;
+    }
 
-private static void probe(Worker worker, Watching watching, long boundary) throws InterruptedException {
-watching.watchAround(boundary);
-for (long revision = boundary - 1; revision <= boundary + 1; revision++) {
-worker.call(new StoreRequest.Range(KeyRange.ALL, revision, 0, false, false));
-worker.call(new StoreRequest.HashKv(revision));
-}
-worker.goToNext();
-worker.call(new StoreRequest.HashKv(boundary)); // for the comparison between members
-}
+    private void importKeys(Worker worker, Watching watching) throws InterruptedException {
+        worker.begin(new WorkloadRequest.Import(restores * REVISIONS_PER_RESTORE, KEYS));
+        Command done = cluster.command(worker.node(), List.of("import", "--from", file("etcd.db"), "--yes"));
+        if (done.exitCode() != 0) {
+            worker.lose(done.all()); // some keys may have been copied
+            return;
+        }
+        imported = true;
+        worker.succeed(new Response.Done());
+        Worker.Result read = worker.call(new StoreRequest.Range(KeyRange.ALL));
+        if (read.isOk()) {
+            probe(worker, watching, read.range().revision());
+        }
+    }
+
+    private static void probe(Worker worker, Watching watching, long boundary) throws InterruptedException {
+        watching.watchAround(boundary);
+        for (long revision = boundary - 1; revision <= boundary + 1; revision++) {
+            worker.call(new StoreRequest.Range(KeyRange.ALL, revision, 0, false, false));
+            worker.call(new StoreRequest.HashKv(revision));
+        }
+        worker.goToNext();
+        worker.call(new StoreRequest.HashKv(boundary)); // for the comparison between members
+    }
 }

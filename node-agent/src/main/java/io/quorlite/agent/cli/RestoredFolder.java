@@ -117,9 +117,7 @@ final class RestoredFolder {
             done = true;
             return aside;
         } finally {
-            if (!done
-                    && !InPlaceMove.isInterrupted(
-                            folder.root())) { // an interrupted move still needs the new data
+            if (!done && !InPlaceMove.isInterrupted(folder.root())) { // an interrupted move still needs the new data
                 delete(made.root(), before);
                 if (!existed) {
                     Files.deleteIfExists(made.root());

@@ -22,8 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class DemoNode {
     static final String HOST = "127.0.0.1";
     private static final String HEAP = "256m";
-    private static final Duration START_MAX =
-            Duration.ofMinutes(3); // usually one second, but longer on a busy host
+    private static final Duration START_MAX = Duration.ofMinutes(3); // usually one second, but longer on a busy host
 
     /**
      * A command prefix that ignores SIGINT and SIGHUP. The terminal sends them to all its processes, but only the demo

@@ -161,8 +161,7 @@ public final class PageServer implements AutoCloseable {
 
     private boolean hasKey(HttpExchange exchange) {
         String given = exchange.getRequestHeaders().getFirst("Authorization");
-        return given != null
-                && MessageDigest.isEqual(bytes(given), bytes("Bearer " + key)); // constant-time comparison
+        return given != null && MessageDigest.isEqual(bytes(given), bytes("Bearer " + key)); // constant-time comparison
     }
 
     private static byte[] bytes(String text) {

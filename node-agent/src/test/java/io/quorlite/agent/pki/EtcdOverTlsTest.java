@@ -90,8 +90,7 @@ class EtcdOverTlsTest {
     void start() throws Exception {
         denyList.follow(records);
         store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve("data")));
-        store.checkLinearizable()
-                .get(DEADLINE_SECONDS, TimeUnit.SECONDS); // health probes fail until there is a leader
+        store.checkLinearizable().get(DEADLINE_SECONDS, TimeUnit.SECONDS); // health probes fail until there is a leader
         server = EtcdServer.start(
                 store,
                 EtcdServerConfig.builder()

@@ -1,5 +1,4 @@
 package io.quorlite.faults.checkers.linearizability;
-import java.util.stream.Stream;
 
 import io.quorlite.faults.checkers.Checker;
 import io.quorlite.faults.checkers.Findings;
@@ -16,6 +15,7 @@ import io.quorlite.faults.history.WorkloadRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,11 +82,15 @@ public final class RegisterChecker implements Checker {
     }
 
     private boolean mayWriteRegister(StoreRequest request) {
-if (request instanceof StoreRequest.Txn txn) { return Stream.concat(txn.success().stream(), txn.failure().stream()).anyMatch(this::mayWriteRegister); }
-return request instanceof StoreRequest.Put put ? keys.contains(put.key()) : !(request instanceof StoreRequest.Range);
-}
+        if (request instanceof StoreRequest.Txn txn) {
+            return Stream.concat(txn.success().stream(), txn.failure().stream()).anyMatch(this::mayWriteRegister);
+        }
+        return request instanceof StoreRequest.Put put
+                ? keys.contains(put.key())
+                : !(request instanceof StoreRequest.Range);
+    }
 
-private boolean isRead(StoreRequest.Range range) {
+    private boolean isRead(StoreRequest.Range range) {
         return range.range().isSingle()
                 && keys.contains(range.range().key())
                 && range.revision() == 0

@@ -1,5 +1,4 @@
 package io.quorlite.faults.checkers.suite;
-import io.quorlite.faults.checkers.revisions.RestoreChecker;
 
 import io.quorlite.faults.checkers.Checker;
 import io.quorlite.faults.checkers.Verdict;
@@ -7,6 +6,7 @@ import io.quorlite.faults.checkers.linearizability.LinearizabilityChecker;
 import io.quorlite.faults.checkers.linearizability.RegisterChecker;
 import io.quorlite.faults.checkers.listappend.ListAppendChecker;
 import io.quorlite.faults.checkers.revisions.LeaseBoundsChecker;
+import io.quorlite.faults.checkers.revisions.RestoreChecker;
 import io.quorlite.faults.checkers.revisions.RevisionReplayChecker;
 import io.quorlite.faults.checkers.revisions.WatchRulesChecker;
 import io.quorlite.faults.checkers.workloads.BankChecker;
@@ -55,9 +55,10 @@ public final class CheckerSuite {
 
     public static CheckerSuite of(Workload workload, Settings settings) {
         if (workload == Workload.RESTORE) { // the other checkers need consecutive revisions
-return new CheckerSuite(List.of(new RestoreChecker(), new HashAgreementChecker(settings.nodes()), new ElectionsChecker()));
-}
-List<Checker> checkers = new ArrayList<>(List.of(
+            return new CheckerSuite(
+                    List.of(new RestoreChecker(), new HashAgreementChecker(settings.nodes()), new ElectionsChecker()));
+        }
+        List<Checker> checkers = new ArrayList<>(List.of(
                 new RevisionReplayChecker(),
                 new WatchRulesChecker(),
                 new LeaseBoundsChecker(settings.leaseBoundNanos(), workload == Workload.LEASE),

@@ -26,11 +26,12 @@ public enum Workload {
     SQL_APPEND,
     /** As {@link #BANK}, in an SQL database. */
     SQL_BANK,
-    /** As {@link #REGISTER}, in an SQL database. */ SQL_REGISTER,
-/** Writes and reads while an operator restores backups and imports keys. */
-RESTORE,
-/** As {@link #REGISTER}, on small heaps, beside transactions with huge results and hostile SQL. */
-HOSTILE;
+    /** As {@link #REGISTER}, in an SQL database. */
+    SQL_REGISTER,
+    /** Writes and reads while an operator restores backups and imports keys. */
+    RESTORE,
+    /** As {@link #REGISTER}, on small heaps, beside transactions with huge results and hostile SQL. */
+    HOSTILE;
 
     /** Whether it is the SQL databases that are tried, and the keys beside them. */
     public boolean isSql() {
