@@ -53,15 +53,12 @@ record ClientOptions(
         for (String name : new TreeSet<>(options.keySet())) {
             if (!NAMES.contains(name)) {
                 // The unknown name may be the tail of a password with an unescaped '&', so do not echo it.
-                throw wrong((options.containsKey("password")
-                                ? "one of the options is none, or the password has a & that is not written %26"
-                                : "there is no option \"" + name + "\"")
-                        + "; the options are " + String.join(", ", new TreeSet<>(NAMES)));
+                throw wrong((options.containsKey("password") ? "unknown option, or the password contains a & that is not escaped as %26" : "unknown option \"" + name + "\"") + "; valid options are " + String.join(", ", new TreeSet<>(NAMES)));
             }
         }
         String user = options.get("user");
         if (user == null && options.containsKey("password")) {
-            throw wrong("there is a password, and no user to go with it");
+            throw wrong("the password option requires the user option");
         }
         return new ClientOptions(
                 user == null || user.isEmpty() ? null : user,
@@ -80,8 +77,7 @@ record ClientOptions(
      */
     void requireSafe(HostAndPort address) throws SessionException {
         if (!password.isEmpty() && tls == null && !plain && !address.isLoopback()) {
-            throw wrong("the password would go to " + address
-                    + " as plain text; give cacert, or say tls=true or tls=false");
+            throw wrong("the password would be sent to " + address + " unencrypted; set cacert or tls=true to use TLS, or tls=false to allow plaintext");
         }
     }
 
@@ -95,7 +91,7 @@ record ClientOptions(
             return otherwise;
         }
         if (!value.equals("true") && !value.equals("false")) {
-            throw wrong(name + " is true or false, not \"" + value + "\"");
+            throw wrong(name + " must be true or false, not \"" + value + "\"");
         }
         return value.equals("true");
     }
@@ -106,7 +102,7 @@ record ClientOptions(
                 || Integer.parseInt(value) < 1
                 || Integer.parseInt(value) > CONNECT_SECONDS_MAX) {
             throw wrong(
-                    "connectTimeout is a number of seconds up to " + CONNECT_SECONDS_MAX + ", not \"" + value + "\"");
+                    "connectTimeout must be between 1 and " + CONNECT_SECONDS_MAX + " seconds, not \"" + value + "\"");
         }
         return Integer.parseInt(value);
     }
@@ -118,12 +114,12 @@ record ClientOptions(
         boolean named = authority != null || certificate != null || key != null;
         if (!isTrue(options, "tls", named)) {
             if (named) {
-                throw wrong("tls=false, and cacert, cert or key for it: leave out one or the other");
+                throw wrong("tls=false cannot be combined with cacert, cert or key");
             }
             return null;
         }
         if ((certificate == null) != (key == null)) {
-            throw wrong("cert and key belong together: give both");
+            throw wrong("the options cert and key must be set together");
         }
         String reading = "cacert";
         try {
@@ -139,7 +135,7 @@ record ClientOptions(
             return context.build();
         } catch (SSLException | IllegalArgumentException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
-            throw wrong(reading + " cannot be used, they have to be files in PEM form: " + cause.getMessage());
+            throw wrong("cannot load " + reading + " (PEM format is required): " + cause.getMessage());
         }
     }
 
@@ -150,7 +146,7 @@ record ClientOptions(
         }
         File file = new File(value);
         if (!file.isFile() || !file.canRead()) {
-            throw wrong(name + ": there is no file " + file.getAbsolutePath() + ", or it may not be read");
+            throw wrong(name + ": the file " + file.getAbsolutePath() + " does not exist or is not readable");
         }
         return file;
     }

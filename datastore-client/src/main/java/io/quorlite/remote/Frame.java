@@ -45,14 +45,14 @@ public record Frame(int number, boolean more, byte[] message) {
                 byte[] number = stream.readNBytes(Integer.BYTES);
                 if (number.length < Integer.BYTES) {
                     throw Status.INTERNAL
-                            .withDescription("a message without a number")
+                            .withDescription("malformed SQL session frame: the request number is missing")
                             .asRuntimeException();
                 }
                 int sent = ByteBuffer.wrap(number).getInt();
                 return new Frame(sent & ~MORE, sent < 0, stream.readAllBytes());
             } catch (IOException e) {
                 throw Status.INTERNAL
-                        .withDescription("a message that cannot be read")
+                        .withDescription("cannot read an SQL session frame")
                         .withCause(e)
                         .asRuntimeException();
             }

@@ -26,7 +26,7 @@ record HostAndPort(String host, int port) {
         }
         throw new SessionException(
                 Condition.UNREACHABLE,
-                "\"" + text + "\" is no address; write HOST:PORT, and [::1]:PORT for one of IPv6");
+                "invalid address \"" + text + "\"; use HOST:PORT, or [::1]:PORT for IPv6");
     }
 
     /** Returns whether the host is {@code localhost} or a loopback address literal. Does no DNS lookup. */

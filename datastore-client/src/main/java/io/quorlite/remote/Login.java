@@ -57,14 +57,14 @@ record Login(String name, String password) {
 
         @Override
         public Login parse(InputStream stream) {
-            throw new UnsupportedOperationException("clients send it");
+            throw new UnsupportedOperationException("the client does not parse Authenticate requests");
         }
     }
 
     private static final class Response implements MethodDescriptor.Marshaller<String> {
         @Override
         public InputStream stream(String token) {
-            throw new UnsupportedOperationException("servers send it");
+            throw new UnsupportedOperationException("the client does not serialize Authenticate responses");
         }
 
         @Override
@@ -73,7 +73,7 @@ record Login(String name, String password) {
                 return token(ByteBuffer.wrap(stream.readAllBytes()));
             } catch (IOException | BufferUnderflowException | IllegalArgumentException e) {
                 throw Status.INTERNAL
-                        .withDescription("an answer that cannot be read")
+                        .withDescription("cannot parse the Authenticate response")
                         .withCause(e)
                         .asRuntimeException();
             }
@@ -93,7 +93,7 @@ record Login(String name, String password) {
                             token = StandardCharsets.UTF_8.decode(bytes).toString();
                         }
                     }
-                    default -> throw new IllegalArgumentException("no field begins with " + tag);
+                    default -> throw new IllegalArgumentException("unsupported protobuf wire type in field tag " + tag);
                 }
             }
             return token;

@@ -21,14 +21,14 @@ final class Refusals {
         return switch (status.getCode()) {
             case UNAUTHENTICATED, INVALID_ARGUMENT, FAILED_PRECONDITION ->
                 new SessionException(
-                        NOT_AUTHENTICATED, 0, address + " asks who you are; give user and password: " + words);
+                        NOT_AUTHENTICATED, 0, address + " requires authentication; set the options user and password: " + words);
             case PERMISSION_DENIED ->
                 new SessionException(
                         Condition.NOT_ALLOWED,
-                        address + " lets only users with the role root use SQL databases: " + words);
+                        address + " allows only users with the root role to use SQL databases: " + words);
             case UNIMPLEMENTED ->
                 new SessionException(
-                        Condition.REFUSED, address + " has no SQL databases: it is an etcd, or of an earlier version");
+                        Condition.REFUSED, address + " does not support SQL databases: it is an etcd server or an older Quorlite version");
             default -> new SessionException(Condition.UNREACHABLE, address + ": " + words + hint(status));
         };
     }
@@ -38,7 +38,7 @@ final class Refusals {
         return switch (status.getCode()) {
             case UNKNOWN, INVALID_ARGUMENT ->
                 new SessionException(
-                        NOT_AUTHENTICATED, 0, address + " does not let the user " + user + " in: " + words(status));
+                        NOT_AUTHENTICATED, 0, "authentication of user " + user + " failed at " + address + ": " + words(status));
             default -> of(address, status);
         };
     }
@@ -46,13 +46,13 @@ final class Refusals {
     private static String hint(Status status) {
         String all = causes(status).map(String::valueOf).reduce("", String::concat) + status.getDescription();
         if (all.contains("not an SSL/TLS record")) {
-            return "; it speaks plain text: leave out cacert, cert, key and tls";
+            return "; the server does not use TLS: remove the options cacert, cert, key and tls";
         }
         if (causes(status).anyMatch(SSLException.class::isInstance)) {
-            return "; check cacert, and that cert and key are of this cluster";
+            return "; check cacert, and that cert and key were issued by this cluster's CA";
         }
         return all.contains("Network closed") || all.contains("reset")
-                ? "; if it speaks TLS, give cacert, cert and key"
+                ? "; if the server uses TLS, set the options cacert, cert and key"
                 : "";
     }
 

@@ -192,7 +192,7 @@ public final class RemoteDatabase implements SessionSource {
         } catch (TimeoutException e) {
             throw new SessionException(
                     Condition.UNREACHABLE,
-                    member.address() + ": no answer in " + options.connectMillis() / 1_000 + " s");
+                    member.address() + ": no response within " + options.connectMillis() / 1_000 + " s");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new SessionException(Condition.CANCELLED, "interrupted while connecting to " + member.address());

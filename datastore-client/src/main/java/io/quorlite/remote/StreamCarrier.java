@@ -73,7 +73,7 @@ final class StreamCarrier extends ClientCall.Listener<Frame> implements Carrier 
 
     @Override
     public void onClose(Status status, Metadata trailers) {
-        String why = "the connection to " + address + " is over: " + Refusals.words(status);
+        String why = "the connection to " + address + " was closed: " + Refusals.words(status);
         List<CompletableFuture<byte[]>> lost;
         synchronized (waiting) {
             over = why;
@@ -128,7 +128,7 @@ final class StreamCarrier extends ClientCall.Listener<Frame> implements Carrier 
 
     /** Cancels a stream that the server has not accepted. */
     void cancel() {
-        call.cancel("nobody answers", null);
+        call.cancel("the server did not accept the session", null);
     }
 
     /** Half-closes the stream. The connection is closed after the server has closed its side. */

@@ -85,9 +85,7 @@ interface Answers {
         static SqlFailure tooLarge() {
             return new SqlFailure(
                     SqlFailure.Kind.TOO_LARGE,
-                    "an answer has " + BYTES_MAX
-                            + " bytes at most in a transaction that may write; ask for it in one that"
-                            + " only reads, or in none");
+                    "the result exceeds the limit of " + BYTES_MAX + " bytes for a read-write transaction; run the query in a read-only transaction or in" + " auto-commit mode");
         }
 
         boolean isTooLarge() {

@@ -94,11 +94,11 @@ final class ApplyQueue implements AutoCloseable {
                 while (done() < index) {
                     long left = endNanos - System.nanoTime();
                     if (closed) {
-                        throw new SqlFailure(SqlFailure.Kind.UNAVAILABLE, "this member does not serve the database");
+                        throw new SqlFailure(SqlFailure.Kind.UNAVAILABLE, "the database is currently unavailable on this member");
                     }
                     if (left <= 0) {
                         throw SqlFailure.conflict(
-                                "this member has yet to do what others wrote; repeat the transaction");
+                                "timed out waiting for this member to apply earlier writes; retry the transaction");
                     }
                     TimeUnit.NANOSECONDS.timedWait(lock, left);
                 }

@@ -251,7 +251,7 @@ final class ClientSession implements Session {
             session.close();
             // CANCELLED would imply that the transaction is still open
             throw failure.kind() == SqlFailure.Kind.CANCELLED
-                    ? SqlFailure.conflict("ended before it was done or undone; repeat the transaction")
+                    ? SqlFailure.conflict("the request was cancelled before it completed, and the transaction was rolled back;" + " retry the transaction")
                     : failure;
         }
     }
@@ -286,7 +286,7 @@ final class ClientSession implements Session {
 
     private static SessionException parameters(int wanted, int given) {
         return new SessionException(
-                Condition.PARAMETERS, "the text has " + wanted + " parameters, and " + given + " values came");
+                Condition.PARAMETERS, "wrong number of parameter values: the SQL string needs " + wanted + ", but got " + given);
     }
 
     private Result one(SqlText text, @Nullable Object[] values, int pageRows) throws SqlFailure, SessionException {
@@ -422,7 +422,7 @@ final class ClientSession implements Session {
         }
         try {
             if (isForgotten(nanosMax)) {
-                giveUp("the transaction waited too long for its client; repeat it");
+                giveUp("the transaction was idle for too long and was rolled back; retry it");
             }
         } finally {
             calls.unlock();
@@ -446,7 +446,7 @@ final class ClientSession implements Session {
     /** Cancels the running call and rejects further calls, because the database is closing on this member. */
     void end() {
         ended = true;
-        alone("the database was closed on this member, and kept nothing of the transaction; repeat it on another");
+        alone("the database was closed on this member, and the transaction was rolled back; retry it on" + " another member");
     }
 
     @Override

@@ -10,7 +10,7 @@ final class DivergedException extends Exception {
     private final transient ResultDifference difference;
 
     DivergedException(long database, ResultDifference difference) {
-        super("database " + database + " did something else than its leader in round " + difference.sequence());
+        super("the results of commit group " + difference.sequence() + " in database " + database + " differ from the leader's");
         this.difference = difference;
     }
 

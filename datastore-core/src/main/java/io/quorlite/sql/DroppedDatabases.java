@@ -59,7 +59,7 @@ final class DroppedDatabases {
             try {
                 gone.get();
             } catch (ExecutionException e) {
-                throw new IllegalStateException("removing a dropped database", e.getCause());
+                throw new IllegalStateException("cannot remove a dropped database", e.getCause());
             } catch (InterruptedException e) {
                 interrupted = true;
             }

@@ -54,19 +54,17 @@ public final class EmbeddedNodes implements SessionProvider {
 
     private static String nobody(String name) {
         String others = RUNNING.stream().map(Node::name).distinct().sorted().collect(Collectors.joining(", "));
-        return "no node \"" + name + "\" runs in this process"
-                + (others.isEmpty() ? ", nor any other" : "; there is " + others);
+        return "no node named \"" + name + "\" is running in this process" + (others.isEmpty() ? ", nor is any other node" : "; running nodes: " + others);
     }
 
     private static String several(List<Node> running) {
-        return running.size() + " nodes in this process are called \""
-                + running.get(0).name() + "\": give each a name of its own, or take the DataSource of its store";
+        return running.size() + " nodes in this process are named \"" + running.get(0).name() + "\"; give each a unique name, or get the DataSource from the node's Datastore";
     }
 
     private static boolean isCreating(DatabaseUrl url) {
         String create = url.options().getOrDefault(CREATE, "true");
         if (!create.equals("true") && !create.equals("false")) {
-            throw new IllegalArgumentException("create is true or false, not \"" + create + "\"");
+            throw new IllegalArgumentException("create must be true or false, not \"" + create + "\"");
         }
         return create.equals("true");
     }

@@ -77,7 +77,7 @@ final class FileLimit {
         try {
             return SqliteDatabase.number(connection, pragma);
         } catch (SQLException e) {
-            throw StorageException.of("limiting a database's file", e);
+            throw StorageException.of("setting the size limit of a database file", e);
         }
     }
 

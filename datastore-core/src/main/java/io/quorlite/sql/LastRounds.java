@@ -65,11 +65,11 @@ public final class LastRounds implements AutoCloseable {
         databases.passed(index);
         Throwable failed = failure.get();
         if (failed != null) {
-            throw new IOException("an SQL database cannot take what the log has", failed);
+            throw new IOException("cannot apply the Raft log to an SQL database", failed);
         }
         if (!databases.lackingRoom().isEmpty()) {
             throw new IOException(
-                    "cannot apply log entry " + index + " to an SQL database; see the error logged before");
+                    "cannot apply log entry " + index + " to an SQL database; see the previous error in the log");
         }
     }
 

@@ -149,7 +149,7 @@ final class LeaderTransactions {
 
     /** Rolls the transaction back without waiting and without reporting an error. */
     void abandon(Turn turn) {
-        turns.abandon(turn, SqlFailure.conflict("the transaction was given up"));
+        turns.abandon(turn, SqlFailure.conflict("the transaction was aborted and rolled back"));
     }
 
     /** Cancels the transaction's running or waiting statement, if any. May be called from any thread. */
@@ -190,7 +190,7 @@ final class LeaderTransactions {
         } catch (SqlFailure failure) {
             throw turn.kept || failure.kind() != SqlFailure.Kind.OUTCOME_UNKNOWN
                     ? failure
-                    : SqlFailure.conflict("nothing was changed; what was read may be lost, as the log gave no answer");
+                    : SqlFailure.conflict("replication was not confirmed, so the transaction may have read uncommitted data; it" + " changed nothing and is safe to retry");
         }
     }
 
@@ -214,7 +214,7 @@ final class LeaderTransactions {
      */
     private static SqlFailure ofEnd(SqlFailure failure) {
         return failure.kind() == SqlFailure.Kind.CANCELLED
-                ? SqlFailure.conflict("ended before it was done, and nothing was kept; repeat the transaction")
+                ? SqlFailure.conflict("the commit or rollback was cancelled, and the transaction was rolled back; retry the transaction")
                 : failure;
     }
 
@@ -358,7 +358,7 @@ final class LeaderTransactions {
         } catch (SqlFailure | SQLException | RuntimeException e) {
             throw e;
         } catch (Exception e) {
-            throw new IllegalStateException("an undeclared exception", e); // a task can declare only one type
+            throw new IllegalStateException("unexpected checked exception", e); // a task can declare only one type
         }
     }
 
@@ -366,7 +366,7 @@ final class LeaderTransactions {
     private SqlFailure abort(Turn turn, SQLException cause) {
         SqliteError error = SqliteError.of(cause);
         if (error.isStorageFailure()) {
-            return broken(StorageException.of("using the writer", cause));
+            return broken(StorageException.of("using the write connection", cause));
         }
         SqlFailure failure = SqlFailure.conflict(
                 "the transaction was rolled back with its commit group (" + error.message() + "); retry it");

@@ -46,7 +46,7 @@ record OpenDatabase(SqlReplica replica, SqlReaders readers, WriterTurns turns, L
         try {
             replica = SqlReplica.open(file, id, surroundings.threads(), failures);
         } catch (CorruptDatabaseException damage) {
-            log.error("the SQL database {} is damaged, what is left of it is in {}{}", file, file, DAMAGED, damage);
+            log.error("the SQL database {} is corrupt; moving the file to {}{}", file, file, DAMAGED, damage);
             putAside(file);
             replica = SqlReplica.open(file, id, surroundings.threads(), failures);
         }
@@ -61,7 +61,7 @@ record OpenDatabase(SqlReplica replica, SqlReaders readers, WriterTurns turns, L
             replica.tellLength(length.andThen(committed::set));
         } catch (SQLException e) {
             replica.close();
-            throw StorageException.of("preparing " + file, e);
+            throw StorageException.of("initializing " + file, e);
         }
         WriterTurns turns = new WriterTurns(replica, surroundings.log(), surroundings.outcomeNanosMax(), failures);
         return new OpenDatabase(

@@ -115,7 +115,7 @@ final class OwnRound {
 
     OwnTransaction begin(long seed, Memory memory) throws SQLException {
         if (current != null || alone && !finished.isEmpty()) {
-            throw new IllegalStateException("another transaction is there");
+            throw new IllegalStateException("the commit group cannot accept another transaction");
         }
         OwnTransaction begun = new OwnTransaction(writer, this, seed, memory);
         current = begun;
@@ -157,7 +157,7 @@ final class OwnRound {
     private OwnTransaction taken() {
         OwnTransaction taken = current;
         if (taken == null) {
-            throw new IllegalStateException("no transaction is under way");
+            throw new IllegalStateException("the commit group has no open transaction");
         }
         current = null;
         return taken;

@@ -207,7 +207,7 @@ final class OwnTransaction implements Transcript.Answering {
             throws SQLException, SqlFailure {
         if (traits.defersConstraints() && !round.becomeAlone()) {
             throw new SqlFailure(
-                    SqlFailure.Kind.ALONE, "constraints that wait for the commit take a round of their own");
+                    SqlFailure.Kind.ALONE, "a transaction with deferred constraints needs its own commit group");
         }
         if (traits.rowid() == Rowid.DEPENDS) {
             writer.recall(memory); // only on the leader: followers never read the resulting rowid
@@ -248,8 +248,7 @@ final class OwnTransaction implements Transcript.Answering {
         if (bytes + cost > BYTES_MAX || kept.size() >= STATEMENTS_MAX) {
             throw new SqlFailure(
                     SqlFailure.Kind.TOO_LARGE,
-                    "a transaction changes the database by " + STATEMENTS_MAX + " statements at most, which have "
-                            + BYTES_MAX + " bytes with their parameters; commit more often, or make smaller batches");
+                    "the transaction exceeds the limit of " + STATEMENTS_MAX + " write statements or " + BYTES_MAX + " bytes, including parameters; commit more often, or use smaller batches");
         }
         return cost;
     }
@@ -278,7 +277,7 @@ final class OwnTransaction implements Transcript.Answering {
         if (lastOfAll || answers.isTooLarge()) {
             round.repeat(); // the whole group: ROLLBACK TO does not restore whether constraints are deferred
             throw lastOfAll
-                    ? SqlFailure.refused("a row with the largest rowid there is would have those after it drawn by lot")
+                    ? SqlFailure.refused("cannot insert a row with the maximum rowid (9223372036854775807): SQLite would then" + " choose random rowids, which would differ between members")
                     : Answers.Kept.tooLarge();
         }
     }

@@ -32,7 +32,7 @@ final class PlainFile {
             }
             statement.execute("PRAGMA incremental_vacuum");
         } catch (SQLException e) {
-            throw StorageException.of("making a plain file of a copy", e);
+            throw StorageException.of("exporting a database as a plain SQLite file", e);
         }
     }
 }

@@ -212,7 +212,7 @@ final class PreparedStatements {
         if (wanted != values.size()) {
             throw SqlFailure.ofStatement(
                     SQLiteErrorCode.SQLITE_RANGE.code,
-                    "the statement has " + wanted + " parameters, and " + values.size() + " values came");
+                    "wrong number of parameter values: the statement needs " + wanted + ", but got " + values.size());
         }
     }
 

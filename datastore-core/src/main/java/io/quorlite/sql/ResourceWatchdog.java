@@ -158,9 +158,7 @@ final class ResourceWatchdog {
                         sample.run,
                         SqlFailure.ofLimit(
                                 SqlFailure.NO_MEMORY,
-                                "the running SQL statements took " + grownBytes
-                                        + " bytes of native memory, and the limit for all of them is "
-                                        + NATIVE_BYTES_MAX + "; aggregate fewer or smaller values, or retry later"));
+                                "the running SQL statements use " + grownBytes + " bytes of native memory, which exceeds their shared limit of " + NATIVE_BYTES_MAX + " bytes; aggregate fewer or smaller values, or retry later"));
             }
         }
     }
@@ -178,9 +176,7 @@ final class ResourceWatchdog {
                         sample.run,
                         SqlFailure.ofLimit(
                                 SqlFailure.NO_SPACE,
-                                "the temporary files of SQL statements take " + bytes
-                                        + " bytes, and the limit for all of them is " + limit
-                                        + "; sort fewer rows, add an index, free disk space or raise storage.sqlQuotaBytes"));
+                                "the temporary files of SQL statements use " + bytes + " bytes, which exceeds their shared limit of " + limit + " bytes; sort fewer rows, add an index, free disk space or raise storage.sqlQuotaBytes"));
             }
             sample.wroteSinceScan = false;
         }

@@ -97,7 +97,7 @@ final class RoundFile implements AutoCloseable {
         while (read.hasRemaining()) {
             int count = opened().read(read, nextAt);
             if (count < 0) {
-                throw new EOFException("the end of " + file);
+                throw new EOFException("unexpected end of file in " + file);
             }
             nextAt += count;
         }

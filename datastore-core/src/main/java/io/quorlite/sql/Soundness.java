@@ -46,7 +46,7 @@ final class Soundness implements Consumer<Throwable> {
     @Override
     public void accept(Throwable error) {
         if (error instanceof CorruptDatabaseException) {
-            lost("is damaged: " + error.getMessage());
+            lost("is corrupt: " + error.getMessage());
         } else if (isDiskError(error)) {
             fatal.accept(error);
         } else {
@@ -71,7 +71,7 @@ final class Soundness implements Consumer<Throwable> {
     /** Takes only this database out of service. Its file is intact, and the member retains the log for it, as on a full disk. */
     private void suspend(Throwable error) {
         log.error(
-                "the SQL database {} is suspended on this member after an error, and is reopened in {} s",
+                "the SQL database {} is suspended on this member after an error, and will be reopened in {} s",
                 Long.toHexString(id),
                 TimeUnit.NANOSECONDS.toSeconds(RETRY_NANOS),
                 error);
@@ -92,7 +92,7 @@ final class Soundness implements Consumer<Throwable> {
     /** Takes the replica out of service until a snapshot replaces it. */
     void lost(String reason) {
         if (!needsCopy) {
-            log.error("the SQL database {} needs a copy of another member's: it {}", Long.toHexString(id), reason);
+            log.error("the SQL database {} needs a snapshot from another member: the local replica {}", Long.toHexString(id), reason);
         }
         needsCopy = true;
     }
@@ -104,8 +104,7 @@ final class Soundness implements Consumer<Throwable> {
     /** Takes the replica out of service until more disk space is free. */
     void waitForRoom() {
         log.error(
-                "the SQL database {} is not served here until this member's disk has room for what others wrote in it:"
-                        + " free some, and it goes on by itself",
+                "the SQL database {} is unavailable on this member: not enough disk space to apply" + " committed writes; free disk space, and the database resumes automatically",
                 Long.toHexString(id));
         lacksRoom = true;
     }
@@ -124,11 +123,11 @@ final class Soundness implements Consumer<Throwable> {
         if (lacksRoom) {
             throw new SqlFailure(
                     SqlFailure.Kind.UNAVAILABLE,
-                    "this member's disk has no room for what others wrote in the database");
+                    "this member does not have enough disk space to apply committed writes to the database;" + " free disk space, or retry on another member");
         }
         if (needsCopy) {
             throw new SqlFailure(
-                    SqlFailure.Kind.UNAVAILABLE, "this member has to be given the database by another first");
+                    SqlFailure.Kind.UNAVAILABLE, "this member's replica of the database is corrupt, incomplete or diverged, and is waiting" + " for a snapshot; retry on another member");
         }
     }
 }

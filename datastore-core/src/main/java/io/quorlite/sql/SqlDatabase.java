@@ -172,14 +172,14 @@ public final class SqlDatabase implements AutoCloseable {
             opened = LargeStack.call(
                     () -> OpenDatabase.open(file, id, surroundings, quota, bytes -> committedBytes = bytes, soundness));
         } catch (IOException e) {
-            throw new StorageException("opening " + file, e);
+            throw new StorageException("cannot open " + file, e);
         }
         ResultDifference overruled = difference;
         if (overruled != null && overruling) {
             opened.replica().overruleResultsOf(overruled.term());
         }
         if (opened.position().sequence() < position.sequence()) {
-            lost("has had " + opened.position().sequence() + " rounds of " + position.sequence());
+            lost("has applied only " + opened.position().sequence() + " of " + position.sequence() + " commit groups");
         }
         if (leadingTerm.get() != 0) {
             opened.turns().open(leadingTerm.get());
@@ -295,7 +295,7 @@ public final class SqlDatabase implements AutoCloseable {
         queue.add(index, 0, () -> {
             long had = position().sequence();
             if (had < rounds) {
-                lost("has had " + had + " rounds of " + rounds);
+                lost("has applied only " + had + " of " + rounds + " commit groups");
             }
         });
     }
@@ -338,10 +338,10 @@ public final class SqlDatabase implements AutoCloseable {
             RoundPosition had = taken.position();
             long next = had.sequence() + 1;
             if (round.sequence() > next) {
-                lost("lacks the rounds between " + had.sequence() + " and " + round.sequence());
+                lost("is missing the commit groups between " + had.sequence() + " and " + round.sequence());
             } else if (round.sequence() == next && round.baseHash() != had.hash()) {
                 // a stale group would have a lower sequence number
-                lost("differs: the leader made round " + next + " on other rows");
+                lost("has diverged: the leader built commit group " + next + " on a different database state");
             } else if (soundness.needsCopy()) {
                 queue.stop();
             } else {
@@ -362,7 +362,7 @@ public final class SqlDatabase implements AutoCloseable {
             queue.stop();
         } catch (DivergedException e) {
             difference = e.difference();
-            lost("differs: " + e.getMessage());
+            lost("has diverged: " + e.getMessage());
         } finally {
             giveBack();
         }
@@ -411,7 +411,7 @@ public final class SqlDatabase implements AutoCloseable {
      * {@code round}.
      */
     public void outvoted(long round) {
-        lost("had other results in round " + round + " than most members");
+        lost("has diverged: its results for commit group " + round + " differ from the majority's");
     }
 
     /** Returns a lower bound of the number of applied commit groups. */

@@ -223,7 +223,7 @@ public final class SqlDatabases implements AutoCloseable {
             removed.abandon(); // no checkpoint: the file is about to be deleted
             delete(each -> each == id);
         } catch (IOException | RuntimeException e) {
-            log.warn("what is left of the dropped SQL database {} goes at the next start", Long.toHexString(id), e);
+            log.warn("cannot delete the files of the dropped SQL database {}; they will be deleted at the next start", Long.toHexString(id), e);
         }
     }
 
@@ -353,7 +353,7 @@ public final class SqlDatabases implements AutoCloseable {
     /** Transfers one batch of the backlog to the replacement. Returns its size in bytes, or 0 if nothing is left. */
     private long give(SqlDatabase old, SqlDatabase renewed) throws IOException {
         if (closing) {
-            throw new IOException("this member is closing");
+            throw new IOException("this member is shutting down");
         }
         long bytes = 0;
         for (UndoneRounds.Given each : old.undone().take()) {
@@ -365,7 +365,7 @@ public final class SqlDatabases implements AutoCloseable {
 
     private static void requireRest(SqlDatabase old, long copyIndex) throws IOException {
         if (old.undone().letGoIndex() > copyIndex) {
-            throw new IOException("more was written meanwhile than can be kept");
+            throw new IOException("too many writes arrived to buffer while the database was unavailable; a newer snapshot is needed");
         }
     }
 

@@ -70,12 +70,12 @@ public final class SqlFailure extends Exception {
     }
 
     static SqlFailure notLeading() {
-        return conflict("the leader changed; repeat the transaction");
+        return conflict("the leader changed; retry the transaction");
     }
 
     static SqlFailure unknown() {
         return new SqlFailure(
-                Kind.OUTCOME_UNKNOWN, "no answer from the log: the transaction may be kept, now or later");
+                Kind.OUTCOME_UNKNOWN, "the outcome of the transaction is unknown because its replication was not confirmed; it" + " may have been committed, or may still be committed later");
     }
 
     static SqlFailure closedHere() {
@@ -83,11 +83,11 @@ public final class SqlFailure extends Exception {
     }
 
     public static SqlFailure cancelled() {
-        return new SqlFailure(Kind.CANCELLED, "the statement was ended before it was done");
+        return new SqlFailure(Kind.CANCELLED, "the statement was cancelled or timed out");
     }
 
     static SqlFailure ended() {
-        return new SqlFailure(Kind.ENDED, "a constraint has ended this transaction; begin another");
+        return new SqlFailure(Kind.ENDED, "a constraint violation rolled back this transaction; begin a new one");
     }
 
     public Kind kind() {

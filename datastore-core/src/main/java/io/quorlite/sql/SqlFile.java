@@ -19,7 +19,7 @@ public final class SqlFile {
         try (Connection made = DatabaseCopies.create(file, new SqlTables())) {
             made.clearWarnings();
         } catch (SQLException e) {
-            throw StorageException.of("making " + file, e);
+            throw StorageException.of("creating " + file, e);
         }
         DatabaseCopies.sync(file);
     }
@@ -47,7 +47,7 @@ public final class SqlFile {
             DatabaseCopies.checkTrees(connection);
             return rounds;
         } catch (SQLException e) {
-            throw StorageException.of("verifying the copy " + file, e);
+            throw StorageException.of("verifying the database copy " + file, e);
         }
     }
 
@@ -72,7 +72,7 @@ public final class SqlFile {
                 statement.executeUpdate("PRAGMA incremental_vacuum");
             }
         } catch (SQLException e) {
-            throw StorageException.of("making a backup of " + copy, e);
+            throw StorageException.of("preparing the backup of " + copy, e);
         }
         DatabaseCopies.sync(copy);
         return rounds;

@@ -154,7 +154,7 @@ final class SqlFunctions implements AutoCloseable {
 
     private byte[] blob(long wanted) throws SqlFailure {
         if (wanted > BLOB_BYTES_MAX) {
-            throw new SqlFailure(SqlFailure.Kind.TOO_LARGE, "randomblob() gives " + BLOB_BYTES_MAX + " bytes at most");
+            throw new SqlFailure(SqlFailure.Kind.TOO_LARGE, "randomblob() is limited to " + BLOB_BYTES_MAX + " bytes");
         }
         byte[] blob = new byte[(int) Math.max(1, wanted)];
         long drawn = 0;

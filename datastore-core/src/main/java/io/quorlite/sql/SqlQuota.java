@@ -68,10 +68,7 @@ public final class SqlQuota {
 
     WriteRefusal refusal() {
         return new WriteRefusal(
-                "the SQL databases have reached their quota of " + bytes
-                        + " bytes: delete rows, which makes room in the"
-                        + " same database, and VACUUM there, which makes it for the others; or raise storage.sqlQuotaBytes"
-                        + " on each node",
+                "the SQL databases have reached their quota of " + bytes + " bytes; delete rows to free space within a database, then run VACUUM to release it to" + " the other databases, or raise storage.sqlQuotaBytes on each node",
                 false);
     }
 }

@@ -72,7 +72,7 @@ final class SqlReplica implements AutoCloseable {
             return new SqlReplica(id, database, new SqlWriter(database.writer()), threads, fatal);
         } catch (SQLException e) {
             database.close();
-            throw StorageException.of("preparing " + file, e);
+            throw StorageException.of("initializing " + file, e);
         }
     }
 
@@ -115,7 +115,7 @@ final class SqlReplica implements AutoCloseable {
      */
     OwnRound begin(long timeMillis, boolean withoutKeys) throws SQLException {
         if (own != null) {
-            throw new IllegalStateException("a round is open");
+            throw new IllegalStateException("a commit group is already open");
         }
         OwnRound begun = OwnRound.begin(writer, id, position, timeMillis, withoutKeys);
         own = begun;
@@ -134,7 +134,7 @@ final class SqlReplica implements AutoCloseable {
     /** Closes this member's commit group to further transactions, and returns the command to propose. */
     SqlRound seal() {
         if (own == null) {
-            throw new IllegalStateException("no round is open");
+            throw new IllegalStateException("no commit group is open");
         }
         SqlRound ended = own.sealed();
         sealed = ended;
@@ -213,7 +213,7 @@ final class SqlReplica implements AutoCloseable {
             boolean ended = error.isInterrupt() && writer.isEnding();
             roomless = error.isFull() || error.isInterrupt() && !ended && writer.isDiskSpent();
             if (error.isMachines() && !ended && !roomless) {
-                throw StorageException.of("applying a round", e);
+                throw StorageException.of("applying a commit group", e);
             }
             hash = 0; // no result: a constraint failed that had passed on the leader, or the database is closing
         } finally {
@@ -251,7 +251,7 @@ final class SqlReplica implements AutoCloseable {
         private static final long serialVersionUID = 1;
 
         RoomlessException() {
-            super("the disk has no room for a round", null, false, false);
+            super("not enough disk space to apply a commit group", null, false, false);
         }
     }
 
@@ -272,7 +272,7 @@ final class SqlReplica implements AutoCloseable {
                 reached = skip(round, refused, index, term);
             }
         } catch (SQLException e) {
-            throw StorageException.of("committing a round", e);
+            throw StorageException.of("committing a commit group", e);
         }
         position = reached;
         committed();
@@ -290,7 +290,7 @@ final class SqlReplica implements AutoCloseable {
             changesBefore = changes;
             walBefore = wal;
         } catch (SQLException e) {
-            throw StorageException.of("counting changes", e);
+            throw StorageException.of("counting changed rows", e);
         }
     }
 
@@ -320,7 +320,7 @@ final class SqlReplica implements AutoCloseable {
             database.abandon();
             last.reader().close();
         } catch (SQLException e) {
-            throw StorageException.of("closing a reader", e);
+            throw StorageException.of("closing a read connection", e);
         }
     }
 

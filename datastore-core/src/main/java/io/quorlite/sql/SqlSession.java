@@ -116,7 +116,7 @@ final class SqlSession implements AutoCloseable {
     private void requireWritable() throws SqlFailure {
         if (readOnly) {
             throw SqlFailure.ofStatement(
-                    SQLiteErrorCode.SQLITE_READONLY.code, "attempt to write in a transaction that only reads");
+                    SQLiteErrorCode.SQLITE_READONLY.code, "cannot write in a read-only transaction");
         }
         waits.run(barrier::awaitWritable);
     }
@@ -447,7 +447,7 @@ final class SqlSession implements AutoCloseable {
     /**
      * Begins a transaction.
      *
-     * @param immediate whether to acquire the write lock now; that may take long, but avoids later conflicts
+     * @param immediate whether to acquire the write lock now; that may take long, but avoids most later conflicts
      */
     void begin(boolean immediate) throws SqlFailure {
         if (transcript != null) {

@@ -184,7 +184,7 @@ final class SqlWriter implements AutoCloseable {
             run("ROLLBACK", List.of(), Answers.UNREAD);
         } catch (SQLException e) {
             if (SqliteError.of(e).isMachines()) {
-                throw StorageException.of("rolling back", e);
+                throw StorageException.of("rolling back a transaction", e);
             }
         }
         if (schemaChanges) { // the flag stays set, because a replay may change the schema again

@@ -46,8 +46,8 @@ final class StatementClassifier {
     private static final Map<String, String> REFUSED_FUNCTIONS = Map.of(
             "sqlite_attach", "ATTACH is not replicated; open the other database by its own JDBC URL",
             "sqlite_detach", "DETACH is not replicated; open the other database by its own JDBC URL",
-            "load_extension", "load_extension() reaches outside the database; each member would need the same library",
-            "fts3_tokenizer", "fts3_tokenizer() reaches outside the database; use the tokenizers that SQLite has");
+            "load_extension", "load_extension() is not supported, because every member would need the same native library",
+            "fts3_tokenizer", "fts3_tokenizer() is not supported, because it accesses native code outside the database;" + " use SQLite's built-in tokenizers");
 
     private final Connection connection;
 
@@ -185,7 +185,7 @@ final class StatementClassifier {
     private static StatementTraits explaining(String sql, List<String> words) throws SqlFailure {
         int explained = words.size() > 1 && words.get(1).equalsIgnoreCase("QUERY") ? 3 : 1;
         if (words.size() > explained && words.get(explained).equalsIgnoreCase("PRAGMA")) {
-            throw SqlFailure.refused("EXPLAIN of a PRAGMA would run it");
+            throw SqlFailure.refused("EXPLAIN PRAGMA is not supported, because SQLite would execute the PRAGMA");
         }
         return StatementTraits.of(Role.QUERY, sql);
     }
@@ -201,7 +201,7 @@ final class StatementClassifier {
         }
         if (program.writesTemp() && !verb.equals("ALTER")) {
             // ALTER also searches the temp schema for the renamed object
-            throw SqlFailure.refused("temporary tables live on one connection; use a table, or WITH");
+            throw SqlFailure.refused("temporary tables and other TEMP objects are not supported, because they are not" + " replicated; use a regular table or a WITH clause");
         }
         String savepoint = program.savepoint();
         if (savepoint != null) {
@@ -232,7 +232,7 @@ final class StatementClassifier {
 
     private static void refuse(Program program) throws SqlFailure {
         if (program.isVacuumInto()) {
-            throw SqlFailure.refused("VACUUM INTO reaches outside the database; use \"node-agent backup\"");
+            throw SqlFailure.refused("VACUUM INTO is not supported, because it writes a file outside the database; use" + " \"node-agent backup\"");
         }
         for (Map.Entry<String, String> refused : REFUSED_FUNCTIONS.entrySet()) {
             if (program.calls(refused.getKey())) {
@@ -244,7 +244,7 @@ final class StatementClassifier {
     private static void refuseLocalFunctions(Program program) throws SqlFailure {
         for (String function : LOCAL_FUNCTIONS) {
             if (program.calls(function)) {
-                throw SqlFailure.refused(function + "() depends on the machine: members would differ");
+                throw SqlFailure.refused(function + "() is not allowed in a write statement, because its result could differ between members");
             }
         }
     }

@@ -77,7 +77,7 @@ final class TimeFunctions {
         if (circumstances.isReplicated()
                 && modifier instanceof String text
                 && (text.equalsIgnoreCase("localtime") || text.equalsIgnoreCase("utc"))) {
-            throw SqlFailure.refused(text.toLowerCase(Locale.ROOT) + " depends on the machine: members would differ");
+            throw SqlFailure.refused("the '" + text.toLowerCase(Locale.ROOT) + "' modifier is not allowed in a write statement, because members may have different time zones");
         }
     }
 }

@@ -178,6 +178,6 @@ final class Transcript {
     }
 
     private static SqlFailure changed() {
-        return SqlFailure.conflict("others changed what the transaction had read; repeat it");
+        return SqlFailure.conflict("serialization conflict: another transaction changed data that this transaction had read; retry it");
     }
 }

@@ -79,7 +79,7 @@ final class UndoneRounds implements AutoCloseable {
             fileBytes += given.bytes();
             return true;
         } catch (IOException e) {
-            log.warn("what comes for an SQL database that waits for a copy cannot be kept", e);
+            log.warn("cannot buffer committed writes on disk for an SQL database that is waiting for a snapshot", e);
             return false;
         }
     }
@@ -91,7 +91,7 @@ final class UndoneRounds implements AutoCloseable {
         try {
             file.close();
         } catch (IOException e) {
-            log.warn("closing a file that nobody needs any more", e);
+            log.warn("cannot close the spill file for unapplied SQL writes", e);
         }
     }
 

@@ -81,7 +81,7 @@ final class WriterUse {
                 LargeStack.run(undoing::run);
             }
         } catch (SQLException e) {
-            failures.accept(StorageException.of("undoing a transaction", e));
+            failures.accept(StorageException.of("rolling back a transaction", e));
         } catch (RuntimeException | Error e) {
             failures.accept(e);
         } finally {
@@ -95,7 +95,7 @@ final class WriterUse {
         try {
             writer.interrupt();
         } catch (SQLException e) {
-            throw StorageException.of("ending a statement", e);
+            throw StorageException.of("interrupting a statement", e);
         }
     }
 

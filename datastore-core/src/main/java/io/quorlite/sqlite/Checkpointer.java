@@ -249,7 +249,7 @@ public final class Checkpointer implements AutoCloseable {
                 writer.setBusyTimeout(busyMillis);
             }
         } catch (SQLException e) {
-            throw StorageException.of("starting the WAL over", e);
+            throw StorageException.of("resetting the WAL", e);
         } finally {
             running.unlock();
         }
@@ -307,11 +307,11 @@ public final class Checkpointer implements AutoCloseable {
         running.lock();
         try (ResultSet result = passive.executeQuery()) {
             if (!result.next()) {
-                throw new SQLException("a checkpoint gave no row");
+                throw new SQLException("PRAGMA wal_checkpoint returned no row");
             }
             return result.getLong(2);
         } catch (SQLException e) {
-            throw StorageException.of("checkpointing", e);
+            throw StorageException.of("checkpointing the WAL", e);
         } finally {
             running.unlock();
         }

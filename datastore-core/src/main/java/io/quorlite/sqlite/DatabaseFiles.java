@@ -117,7 +117,7 @@ public final class DatabaseFiles {
     public static void syncDirectory(Path file) throws IOException {
         Path directory = file.toAbsolutePath().getParent();
         if (directory == null) {
-            throw new IOException("no directory: " + file);
+            throw new IOException(file + " has no parent directory");
         }
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);

@@ -63,7 +63,7 @@ public final class DatabasePages {
     private static long number(PreparedStatement query) throws SQLException {
         try (ResultSet row = query.executeQuery()) {
             if (!row.next()) {
-                throw new SQLException("a PRAGMA gave no row");
+                throw new SQLException("a page count PRAGMA returned no row");
             }
             return row.getLong(1);
         }

@@ -34,7 +34,7 @@ public final class ReadConnection<R> implements AutoCloseable {
      */
     private void beforeQuery() {
         if (queries == 1) {
-            execute(begin, "beginning a read");
+            execute(begin, "beginning a read transaction");
         }
         queries++;
     }
@@ -44,7 +44,7 @@ public final class ReadConnection<R> implements AutoCloseable {
         boolean transaction = queries > 1;
         queries = 0;
         if (transaction) {
-            execute(end, "ending a read");
+            execute(end, "ending a read transaction");
         }
     }
 

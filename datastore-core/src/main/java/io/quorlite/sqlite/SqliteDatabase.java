@@ -134,7 +134,7 @@ public final class SqliteDatabase<R> implements AutoCloseable {
             try (Statement statement = connection.createStatement()) {
                 try (ResultSet mode = statement.executeQuery("PRAGMA journal_mode = WAL")) {
                     if (!mode.next() || !mode.getString(1).equals("wal")) {
-                        throw new StorageException("no WAL mode for " + file);
+                        throw new StorageException("cannot enable WAL mode for " + file);
                     }
                 }
                 statement.executeUpdate("PRAGMA synchronous = NORMAL");
@@ -169,7 +169,7 @@ public final class SqliteDatabase<R> implements AutoCloseable {
         try (Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery(query)) {
             if (!row.next()) {
-                throw new SQLException("no row from: " + query);
+                throw new SQLException("the query returned no row: " + query);
             }
             return row.getLong(1);
         }
@@ -230,7 +230,7 @@ public final class SqliteDatabase<R> implements AutoCloseable {
         try (SQLiteConnection source = connectReader()) {
             DatabaseCopies.copy(source, target);
         } catch (SQLException e) {
-            throw StorageException.of("closing the copy's connection", e);
+            throw StorageException.of("closing the connection used to copy the database", e);
         }
     }
 
@@ -257,7 +257,7 @@ public final class SqliteDatabase<R> implements AutoCloseable {
         try {
             return Files.size(wal);
         } catch (IOException e) {
-            throw new StorageException("reading the size of " + wal, e);
+            throw new StorageException("cannot read the size of " + wal, e);
         }
     }
 
@@ -303,7 +303,7 @@ public final class SqliteDatabase<R> implements AutoCloseable {
         try {
             channel.close();
         } catch (IOException e) {
-            throw new StorageException("closing " + file, e);
+            throw new StorageException("cannot close " + file, e);
         }
     }
 }

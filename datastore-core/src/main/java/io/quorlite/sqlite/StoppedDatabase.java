@@ -48,7 +48,7 @@ public final class StoppedDatabase {
         } catch (SQLException e) {
             throw new IOException("cannot read the database " + file, e);
         } catch (UnsupportedOperationException | FileSystemException e) {
-            log.warn("cannot look at the database {}, only at its log", file, e);
+            log.warn("cannot inspect the database {}; only the Raft log can be inspected", file, e);
             return null;
         } finally {
             forget(file);

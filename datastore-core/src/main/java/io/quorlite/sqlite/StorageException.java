@@ -21,14 +21,14 @@ public class StorageException extends RuntimeException {
     /**
      * Wraps an SQLite error, as a {@link CorruptDatabaseException} if SQLite detected corruption.
      *
-     * @param attempted the operation that failed, for the message
+     * @param attempted the operation that failed, as a phrase such as "opening the file"
      */
     public static StorageException of(String attempted, SQLException cause) {
         int primary = cause.getErrorCode() & 0xff;
         boolean damaged =
                 primary == SQLiteErrorCode.SQLITE_CORRUPT.code || primary == SQLiteErrorCode.SQLITE_NOTADB.code;
         return damaged
-                ? new CorruptDatabaseException(attempted + ": the database is damaged", cause)
-                : new StorageException(attempted, cause);
+                ? new CorruptDatabaseException("error while " + attempted + ": the database is corrupt", cause)
+                : new StorageException("error while " + attempted, cause);
     }
 }

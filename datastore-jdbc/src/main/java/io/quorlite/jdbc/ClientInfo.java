@@ -39,7 +39,7 @@ final class ClientInfo {
                 case "stale" -> ReadLevel.STALE;
                 default ->
                     throw new IllegalArgumentException(
-                            "readLevel is linearizable, session or stale, not \"" + value + "\"");
+                            "readLevel must be linearizable, session or stale, not \"" + value + "\"");
             };
             return next.reads(reads);
         }
@@ -49,10 +49,10 @@ final class ClientInfo {
                 case "immediate" -> next.immediate(true);
                 default ->
                     throw new IllegalArgumentException(
-                            "transactionMode is deferred or immediate, not \"" + value + "\"");
+                            "transactionMode must be deferred or immediate, not \"" + value + "\"");
             };
         }
-        throw new IllegalArgumentException("there is no \"" + name + "\": the names are readLevel and transactionMode");
+        throw new IllegalArgumentException("unknown client info property \"" + name + "\"; valid properties are readLevel and transactionMode");
     }
 
     void set(String name, @Nullable String value) throws SQLClientInfoException {

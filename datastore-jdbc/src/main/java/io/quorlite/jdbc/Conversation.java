@@ -174,7 +174,7 @@ final class Conversation {
             throw Failures.of(closeIfBroken(failure));
         }
         if (autoCommit && !session.inTransaction()) {
-            throw Failures.of(Condition.OTHER, "there is nothing to commit: the connection is in auto-commit mode");
+            throw Failures.of(Condition.OTHER, "cannot commit: the connection is in auto-commit mode");
         }
         end();
         call(this, () -> {
@@ -190,7 +190,7 @@ final class Conversation {
             throw Failures.of(closeIfBroken(connectionLost()));
         }
         if (autoCommit && lost == null && !session.inTransaction()) {
-            throw Failures.of(Condition.OTHER, "there is nothing to roll back: the connection is in auto-commit mode");
+            throw Failures.of(Condition.OTHER, "cannot roll back: the connection is in auto-commit mode");
         }
         lost = null;
         end();
@@ -236,7 +236,7 @@ final class Conversation {
     private static SessionException connectionLost() {
         return new SessionException(
                 Condition.UNREACHABLE,
-                "the connection to the database is lost, and its open transaction was rolled back; open a new connection");
+                "the connection to the database was lost, and its open transaction was rolled back; open" + " a new connection");
     }
 
     private void end() {
@@ -279,7 +279,7 @@ final class Conversation {
     synchronized void next(Transaction transaction) throws SQLException {
         open();
         if (!transaction.equals(next) && session.inTransaction()) {
-            throw new SQLException("a transaction stays as it began; commit or roll back first", "25001");
+            throw new SQLException("cannot change transaction settings while a transaction is open; commit or roll back first", "25001");
         }
         next = transaction;
     }
@@ -294,7 +294,7 @@ final class Conversation {
             return false;
         }
         if (begun && lost == null && !session.inTransaction()) {
-            lost = new SessionException(Condition.CONFLICT, "the database has lost it; nothing was kept");
+            lost = new SessionException(Condition.CONFLICT, "the database no longer has this transaction; nothing was committed");
         }
         return answers;
     }
@@ -328,7 +328,7 @@ final class Conversation {
         if (lost != null) {
             SessionException failure = new SessionException(
                     Condition.TRANSACTION_FAILED,
-                    "the transaction is over, call rollback() or run ROLLBACK: " + lost.getMessage());
+                    "the transaction was aborted; call rollback() or run ROLLBACK to continue. Cause: " + lost.getMessage());
             failure.initCause(lost);
             throw failure;
         }

@@ -39,7 +39,7 @@ interface Getters extends ResultSet {
     static SQLException notA(String type, @Nullable Object value) {
         String text = String.valueOf(Storage.toText(value));
         String shown = text.length() > 40 ? text.substring(0, 40) + "…" : text;
-        return new SQLDataException("\"" + shown + "\" is no " + type, "22018");
+        return new SQLDataException("cannot convert \"" + shown + "\" to " + type, "22018");
     }
 
     @Override
@@ -88,7 +88,7 @@ interface Getters extends ResultSet {
         try {
             return text == null ? null : new BigDecimal(text);
         } catch (NumberFormatException e) {
-            throw notA("number", text);
+            throw notA("a number", text);
         }
     }
 
@@ -109,7 +109,7 @@ interface Getters extends ResultSet {
         try {
             return Moments.timestamp(value, calendar == null ? TimeZone.getDefault() : calendar.getTimeZone());
         } catch (DateTimeException e) {
-            throw notA("date or time", value);
+            throw notA("a date or time", value);
         }
     }
 
@@ -212,7 +212,7 @@ interface Getters extends ResultSet {
         try {
             return text == null ? null : new URL(text);
         } catch (MalformedURLException e) {
-            throw notA("URL", text);
+            throw notA("a URL", text);
         }
     }
 
@@ -223,16 +223,16 @@ interface Getters extends ResultSet {
 
     @Override
     default Ref getRef(int column) throws SQLException {
-        throw Failures.unsupported("SQLite has no references");
+        throw Failures.unsupported("SQLite does not support the REF type");
     }
 
     @Override
     default RowId getRowId(int column) throws SQLException {
-        throw Failures.unsupported("select rowid and read it with getLong()");
+        throw Failures.unsupported("RowId is not supported; select rowid and read it with getLong()");
     }
 
     @Override
     default SQLXML getSQLXML(int column) throws SQLException {
-        throw Failures.unsupported("SQLite has no XML; read it with getString()");
+        throw Failures.unsupported("SQLite has no XML type; use getString()");
     }
 }

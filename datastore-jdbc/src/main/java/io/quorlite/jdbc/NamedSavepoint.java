@@ -36,7 +36,7 @@ final class NamedSavepoint implements Savepoint {
         if (savepoint instanceof NamedSavepoint own) {
             return own;
         }
-        throw Failures.of(Condition.OTHER, "the savepoint is another driver's");
+        throw Failures.of(Condition.OTHER, "the savepoint was created by another JDBC driver");
     }
 
     void rollback(SessionConnection connection) throws SQLException {
@@ -49,7 +49,7 @@ final class NamedSavepoint implements Savepoint {
 
     private void run(SessionConnection connection, String what) throws SQLException {
         if (transaction != connection.conversation().transaction()) {
-            throw new SQLException("the savepoint's transaction is over", "3B001");
+            throw new SQLException("the savepoint is no longer valid: its transaction has ended", "3B001");
         }
         try (Statement statement = connection.createStatement()) {
             statement.execute(what + Keys.quoted("savepoint " + number));
@@ -59,7 +59,7 @@ final class NamedSavepoint implements Savepoint {
     @Override
     public int getSavepointId() throws SQLException {
         if (name != null) {
-            throw Failures.of(Condition.OTHER, "the savepoint has a name");
+            throw Failures.of(Condition.OTHER, "a named savepoint has no id; use getSavepointName()");
         }
         return number;
     }
@@ -67,7 +67,7 @@ final class NamedSavepoint implements Savepoint {
     @Override
     public String getSavepointName() throws SQLException {
         if (name == null) {
-            throw Failures.of(Condition.OTHER, "the savepoint has no name");
+            throw Failures.of(Condition.OTHER, "an unnamed savepoint has no name; use getSavepointId()");
         }
         return name;
     }

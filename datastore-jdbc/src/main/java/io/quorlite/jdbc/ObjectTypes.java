@@ -68,7 +68,7 @@ final class ObjectTypes {
     static @Nullable Object as(@Nullable Object value, Class<?> type) throws SQLException {
         Conversion conversion = KNOWN.get(type);
         if (conversion == null) {
-            throw Failures.unsupported("no value of SQLite's can be read as " + type.getName());
+            throw Failures.unsupported("conversion to " + type.getName() + " is not supported");
         }
         if (value == null) {
             return null;
@@ -91,7 +91,7 @@ final class ObjectTypes {
         }
         BigInteger number = decimal(value).toBigInteger();
         if (number.compareTo(BigInteger.valueOf(least)) < 0 || number.compareTo(BigInteger.valueOf(most)) > 0) {
-            throw new IllegalArgumentException("too large");
+            throw new IllegalArgumentException("the value is out of range");
         }
         return number.longValue();
     }

@@ -45,12 +45,12 @@ final class PagedResultSet implements Getters, ByLabel, ReadOnlyRows {
         @Nullable Object[] row = rows.row();
         if (column < 1 || column > columns.size()) {
             throw Failures.of(
-                    Condition.PARAMETERS, "there is no column " + column + ": the result has " + columns.size());
+                    Condition.PARAMETERS, "column index " + column + " is out of range: the column count is " + columns.size());
         }
         if (row.length < column) {
             open();
             throw Failures.of(
-                    Condition.CURSOR_ENDED, "the result is on no row: call next() first, and go on while it is true");
+                    Condition.CURSOR_ENDED, "the result set is not positioned on a row; call next() and check that it returns true");
         }
         last = row[column - 1];
         return last;
@@ -83,7 +83,7 @@ final class PagedResultSet implements Getters, ByLabel, ReadOnlyRows {
         }
         Integer number = numbers.get(label.toLowerCase(Locale.ROOT));
         if (number == null) {
-            throw new SQLException("the result has no column \"" + label + "\"", "42703");
+            throw new SQLException("the result set has no column \"" + label + "\"", "42703");
         }
         return number;
     }
@@ -112,7 +112,7 @@ final class PagedResultSet implements Getters, ByLabel, ReadOnlyRows {
 
     private void open() throws SQLException {
         if (closed) {
-            throw Failures.of(Condition.CURSOR_ENDED, "the result is closed");
+            throw Failures.of(Condition.CURSOR_ENDED, "the result set is closed");
         }
     }
 
@@ -179,7 +179,7 @@ final class PagedResultSet implements Getters, ByLabel, ReadOnlyRows {
     @Override
     public void setFetchDirection(int direction) throws SQLException {
         if (direction != FETCH_FORWARD) {
-            throw Failures.unsupported("a result is read from its first row to its last");
+            throw Failures.unsupported("only FETCH_FORWARD is supported: result sets are forward-only");
         }
     }
 

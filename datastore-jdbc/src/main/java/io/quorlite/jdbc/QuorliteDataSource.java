@@ -39,7 +39,8 @@ public final class QuorliteDataSource implements DataSource {
 
     /**
      * Returns a data source for the same database whose transactions acquire the write lock when they begin, like
-     * {@code BEGIN IMMEDIATE}. They wait for other writers up front instead of conflicting with them later.
+     * {@code BEGIN IMMEDIATE}. They wait for other writers up front, which avoids most conflicts. A leader change, or
+     * a client that is idle for ten seconds, can still cause SQLState {@code 40001}.
      */
     public QuorliteDataSource immediate() {
         return with(transactions.immediate(true));
@@ -62,7 +63,7 @@ public final class QuorliteDataSource implements DataSource {
     @Override
     public Connection getConnection(@Nullable String user, @Nullable String password) throws SQLException {
         if (user != null && !user.isEmpty()) {
-            throw Failures.unsupported("a connection has no user of its own; call getConnection()");
+            throw Failures.unsupported("per-connection credentials are not supported; call getConnection() without arguments");
         }
         return getConnection();
     }
@@ -91,7 +92,7 @@ public final class QuorliteDataSource implements DataSource {
 
     @Override
     public Logger getParentLogger() throws SQLFeatureNotSupportedException {
-        throw new SQLFeatureNotSupportedException("the driver does not log", Condition.REFUSED.sqlState());
+        throw new SQLFeatureNotSupportedException("the driver does not use java.util.logging", Condition.REFUSED.sqlState());
     }
 
     @Override

@@ -73,7 +73,7 @@ public final class QuorliteDriver implements Driver {
             }
         }
         throw new SessionException(
-                Condition.REFUSED, "nothing on the class path opens " + url + "; this driver alone has no databases");
+                Condition.REFUSED, "no provider on the class path supports " + url + "; add datastore-client for a network URL, or datastore-core for an embedded URL");
     }
 
     @Override
@@ -103,6 +103,6 @@ public final class QuorliteDriver implements Driver {
 
     @Override
     public Logger getParentLogger() throws SQLFeatureNotSupportedException {
-        throw new SQLFeatureNotSupportedException("the driver does not log", Condition.REFUSED.sqlState());
+        throw new SQLFeatureNotSupportedException("the driver does not use java.util.logging", Condition.REFUSED.sqlState());
     }
 }

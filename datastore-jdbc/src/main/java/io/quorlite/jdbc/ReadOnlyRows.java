@@ -25,12 +25,12 @@ import java.sql.Timestamp;
 interface ReadOnlyRows extends ResultSet {
     private static SQLException forwardOnly() {
         return new SQLFeatureNotSupportedException(
-                "a result is read from its first row to its last", Condition.REFUSED.sqlState());
+                "the result set is forward-only (TYPE_FORWARD_ONLY)", Condition.REFUSED.sqlState());
     }
 
     private static SQLException readOnly() {
         return new SQLFeatureNotSupportedException(
-                "a result cannot be written to; use UPDATE", Condition.REFUSED.sqlState());
+                "the result set is read-only (CONCUR_READ_ONLY); use an UPDATE statement", Condition.REFUSED.sqlState());
     }
 
     @Override

@@ -289,13 +289,13 @@ final class SchemaMetaData implements SqliteAbilities, SqliteNames, NothingThere
                     ClientInfo.READ_LEVEL,
                     12L,
                     "linearizable",
-                    "what reads may have missed: linearizable, session, stale"
+                    "Consistency level of reads: linearizable, session or stale"
                 },
                 new Object[] {
                     ClientInfo.TRANSACTION_MODE,
                     9L,
                     "deferred",
-                    "when a transaction takes the writer: deferred, immediate"
+                    "When a transaction acquires the write lock: deferred (at its first write) or immediate" + " (when it begins)"
                 }));
     }
 

@@ -99,14 +99,14 @@ final class SessionConnection implements Connection {
 
     private static void forwardOnly(int type, int concurrency, int holdability) throws SQLException {
         if (type != ResultSet.TYPE_FORWARD_ONLY || concurrency != ResultSet.CONCUR_READ_ONLY) {
-            throw Failures.unsupported("results are read from the first row to the last, and not written to");
+            throw Failures.unsupported("only TYPE_FORWARD_ONLY and CONCUR_READ_ONLY result sets are supported");
         }
         closedAtCommit(holdability);
     }
 
     private static void closedAtCommit(int holdability) throws SQLException {
         if (holdability != ResultSet.CLOSE_CURSORS_AT_COMMIT) {
-            throw Failures.unsupported("results end with their transaction");
+            throw Failures.unsupported("only the holdability CLOSE_CURSORS_AT_COMMIT is supported");
         }
     }
 
@@ -199,7 +199,7 @@ final class SessionConnection implements Connection {
                 && level != TRANSACTION_READ_COMMITTED
                 && level != TRANSACTION_REPEATABLE_READ
                 && level != TRANSACTION_SERIALIZABLE) {
-            throw Failures.unsupported("there is no isolation level " + level);
+            throw Failures.unsupported("unsupported transaction isolation level " + level);
         }
     }
 
@@ -212,7 +212,7 @@ final class SessionConnection implements Connection {
     @Override
     public boolean isValid(int timeoutSeconds) throws SQLException {
         if (timeoutSeconds < 0) {
-            throw new SQLException("the timeout cannot be " + timeoutSeconds, "22003");
+            throw new SQLException("the timeout must not be negative: " + timeoutSeconds, "22003");
         }
         return conversation.answers((int) Math.min(timeoutSeconds * 1000L, Integer.MAX_VALUE));
     }
@@ -247,7 +247,7 @@ final class SessionConnection implements Connection {
     public void setNetworkTimeout(@Nullable Executor executor, int millis) throws SQLException {
         conversation.open();
         if (millis < 0) {
-            throw new SQLException("the timeout cannot be " + millis, "22003");
+            throw new SQLException("the network timeout must not be negative: " + millis, "22003");
         }
         networkTimeoutMillis = millis;
         conversation.session().giveUpAfter(millis);
@@ -308,7 +308,7 @@ final class SessionConnection implements Connection {
     @Override
     public void setTypeMap(Map<String, Class<?>> types) throws SQLException {
         if (!types.isEmpty()) {
-            throw Failures.unsupported("SQLite has no types to map");
+            throw Failures.unsupported("type maps are not supported: SQLite has no user-defined types");
         }
     }
 
@@ -322,22 +322,22 @@ final class SessionConnection implements Connection {
 
     @Override
     public Blob createBlob() throws SQLException {
-        throw Failures.unsupported("use setBytes() or setBinaryStream()");
+        throw Failures.unsupported("createBlob() is not supported; use setBytes() or setBinaryStream()");
     }
 
     @Override
     public Clob createClob() throws SQLException {
-        throw Failures.unsupported("use setString() or setCharacterStream()");
+        throw Failures.unsupported("createClob() is not supported; use setString() or setCharacterStream()");
     }
 
     @Override
     public NClob createNClob() throws SQLException {
-        throw Failures.unsupported("use setString() or setCharacterStream()");
+        throw Failures.unsupported("createNClob() is not supported; use setString() or setCharacterStream()");
     }
 
     @Override
     public SQLXML createSQLXML() throws SQLException {
-        throw Failures.unsupported("SQLite has no XML; use setString()");
+        throw Failures.unsupported("SQLite has no XML type; use setString()");
     }
 
     @Override
@@ -347,7 +347,7 @@ final class SessionConnection implements Connection {
 
     @Override
     public Struct createStruct(String type, Object[] attributes) throws SQLException {
-        throw Failures.unsupported("SQLite has no structures");
+        throw Failures.unsupported("SQLite does not support the STRUCT type");
     }
 
     /** Unwraps this connection or its {@link io.quorlite.jdbc.session.Session}. */

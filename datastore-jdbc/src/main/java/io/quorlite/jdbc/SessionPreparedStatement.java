@@ -36,7 +36,7 @@ final class SessionPreparedStatement extends SessionStatement implements Setters
     public void set(int parameter, @Nullable Object value) throws SQLException {
         open();
         if (parameter < 1 || parameter > MAX_PARAMETERS) {
-            throw Failures.of(Condition.PARAMETERS, "there is no parameter " + parameter + ": they are counted from 1");
+            throw Failures.of(Condition.PARAMETERS, "parameter index " + parameter + " is out of range: it must be between 1 and " + MAX_PARAMETERS);
         }
         int had = parameters.length;
         if (parameter > had) {
@@ -49,7 +49,7 @@ final class SessionPreparedStatement extends SessionStatement implements Setters
     private @Nullable Object[] values() throws SQLException {
         for (int i = 0; i < parameters.length; i++) {
             if (parameters[i] == UNSET) {
-                throw Failures.of(Condition.PARAMETERS, "parameter " + (i + 1) + " is not set; for null use setNull()");
+                throw Failures.of(Condition.PARAMETERS, "parameter " + (i + 1) + " is not set; use setNull() for NULL");
             }
         }
         return parameters.clone();
@@ -115,7 +115,7 @@ final class SessionPreparedStatement extends SessionStatement implements Setters
 
     private static SQLException hasItsOwn() {
         return Failures.of(
-                Condition.OTHER, "a prepared statement has its text already; use createStatement() for another");
+                Condition.OTHER, "cannot pass an SQL string to a PreparedStatement; use createStatement() to run other SQL");
     }
 
     /** Returns the result columns without executing the statement, or null if it has no result set. */

@@ -268,16 +268,16 @@ interface Setters extends PreparedStatement {
 
     @Override
     default void setRef(int parameter, @Nullable Ref value) throws SQLException {
-        throw Failures.unsupported("SQLite has no references");
+        throw Failures.unsupported("SQLite does not support the REF type");
     }
 
     @Override
     default void setRowId(int parameter, @Nullable RowId value) throws SQLException {
-        throw Failures.unsupported("a rowid is a number: use setLong()");
+        throw Failures.unsupported("RowId is not supported; pass the rowid with setLong()");
     }
 
     @Override
     default void setSQLXML(int parameter, @Nullable SQLXML value) throws SQLException {
-        throw Failures.unsupported("SQLite has no XML; use setString()");
+        throw Failures.unsupported("SQLite has no XML type; use setString()");
     }
 }

@@ -44,7 +44,7 @@ abstract class StatementOptions implements Statement {
 
     private static int notNegative(int value, String what) throws SQLException {
         if (value < 0) {
-            throw Failures.of(Condition.OTHER, what + " cannot be " + value + "; 0 is none");
+            throw Failures.of(Condition.OTHER, what + " must not be negative: " + value + "; use 0 for the default");
         }
         return value;
     }
@@ -67,7 +67,7 @@ abstract class StatementOptions implements Statement {
     @Override
     public final void setMaxRows(int rows) throws SQLException {
         open();
-        maxRows = notNegative(rows, "the number of rows");
+        maxRows = notNegative(rows, "the maximum number of rows");
     }
 
     @Override
@@ -89,7 +89,7 @@ abstract class StatementOptions implements Statement {
     @Override
     public final void setQueryTimeout(int seconds) throws SQLException {
         open();
-        timeoutSeconds = notNegative(seconds, "the timeout");
+        timeoutSeconds = notNegative(seconds, "the query timeout");
     }
 
     /** Returns the stored setting, which has no effect: values are never truncated. */
@@ -100,7 +100,7 @@ abstract class StatementOptions implements Statement {
 
     @Override
     public final void setMaxFieldSize(int bytes) throws SQLException {
-        maxFieldSize = notNegative(bytes, "the size of a field");
+        maxFieldSize = notNegative(bytes, "the maximum field size");
     }
 
     @Override
@@ -139,7 +139,7 @@ abstract class StatementOptions implements Statement {
     @Override
     public final void setFetchDirection(int direction) throws SQLException {
         if (direction != ResultSet.FETCH_FORWARD) {
-            throw Failures.unsupported("a result is read from its first row to its last");
+            throw Failures.unsupported("only FETCH_FORWARD is supported: result sets are forward-only");
         }
     }
 

@@ -9,7 +9,7 @@ final class Wrapped {
     static <T> T unwrap(Object object, Class<T> type) throws SQLException {
         if (!type.isInstance(object)) {
             throw Failures.unsupported(
-                    "there is no " + type.getName() + " in " + object.getClass().getName());
+                    "cannot unwrap " + object.getClass().getName() + " to " + type.getName());
         }
         return type.cast(object);
     }

@@ -48,7 +48,7 @@ public class TestCluster implements AutoCloseable {
 
     TestCluster(int size, UnaryOperator<DatastoreConfig.Builder> settings) {
         if (size < 1 || size > SIZE_MAX) {
-            throw new IllegalArgumentException("a cluster of " + size + " members, not 1 to " + SIZE_MAX);
+            throw new IllegalArgumentException("the cluster size must be between 1 and " + SIZE_MAX + ", not " + size);
         }
         this.size = size;
         this.settings = settings;
@@ -87,7 +87,7 @@ public class TestCluster implements AutoCloseable {
             restore();
             started = true;
         } catch (IOException e) {
-            throw new UncheckedIOException("the cluster does not start", e);
+            throw new UncheckedIOException("cannot start the test cluster", e);
         } finally {
             if (!started) {
                 close();
@@ -105,8 +105,7 @@ public class TestCluster implements AutoCloseable {
         DatastoreConfig.Builder adapted = settings.apply(config);
         if (adapted.build().peerSecurity() != null) {
             throw new IllegalArgumentException(
-                    "the members of a test cluster speak in plain text, or nobody could be cut off: leave peerSecurity"
-                            + " out");
+                    "a test cluster does not support peer TLS, because simulating partitions needs plaintext" + " connections; do not set peerSecurity");
         }
         return adapted;
     }
@@ -114,7 +113,7 @@ public class TestCluster implements AutoCloseable {
     private Parts parts() {
         Parts running = parts;
         if (running == null) {
-            throw new IllegalStateException("the cluster does not run");
+            throw new IllegalStateException("the test cluster is not running");
         }
         return running;
     }
@@ -178,7 +177,7 @@ public class TestCluster implements AutoCloseable {
         return members().stream()
                 .filter(member -> member != leader && member.isRunning())
                 .findFirst()
-                .orElseThrow(() -> new IllegalStateException("nobody runs but " + leader));
+                .orElseThrow(() -> new IllegalStateException("there is no follower: only the leader is running: " + leader));
     }
 
     /**
@@ -210,7 +209,7 @@ public class TestCluster implements AutoCloseable {
 
     /** Waits until every running member serves a linearizable read. */
     public final void awaitServing() {
-        await("answers", () -> running().stream().allMatch(one -> serves(one.store())));
+        await("all running members to serve reads", () -> running().stream().allMatch(one -> serves(one.store())));
     }
 
     private static boolean serves(Datastore store) {
@@ -222,7 +221,7 @@ public class TestCluster implements AutoCloseable {
     /** Waits until all running members report the same hash of their key-value data. */
     public final void awaitEqual() {
         await(
-                "equal members",
+                "all running members to report the same hash",
                 () -> running().stream()
                                 .map(one -> one.store().hash(0).handle((hash, failure) -> Optional.ofNullable(hash)))
                                 .map(CompletableFuture::join)
@@ -235,9 +234,7 @@ public class TestCluster implements AutoCloseable {
         long end = System.nanoTime() + WAIT_NANOS_MAX;
         while (!reached.getAsBoolean()) {
             if (System.nanoTime() - end > 0) {
-                throw new IllegalStateException("no " + what + " within "
-                        + TimeUnit.NANOSECONDS.toSeconds(WAIT_NANOS_MAX) + " s: "
-                        + members().stream().map(TestMember::toString).collect(Collectors.joining("; ")));
+                throw new IllegalStateException("timed out after " + TimeUnit.NANOSECONDS.toSeconds(WAIT_NANOS_MAX) + " s waiting for " + what + ": " + members().stream().map(TestMember::toString).collect(Collectors.joining("; ")));
             }
             try {
                 TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);

@@ -64,7 +64,7 @@ public final class TestMember {
     public Datastore store() {
         Datastore running = store;
         if (running == null) {
-            throw new IllegalStateException(name() + " does not run");
+            throw new IllegalStateException("member " + name() + " is not running");
         }
         return running;
     }
@@ -83,7 +83,7 @@ public final class TestMember {
         try {
             running = open();
         } catch (IOException e) {
-            throw new UncheckedIOException(name() + " does not start", e);
+            throw new UncheckedIOException("cannot start member " + name(), e);
         }
         store = running;
         return running;
@@ -148,6 +148,6 @@ public final class TestMember {
     public String toString() {
         Datastore running = store;
         return name()
-                + (running == null ? " does not run" : ", " + running.status().replication());
+                + (running == null ? " is not running" : ", " + running.status().replication());
     }
 }

@@ -80,8 +80,7 @@ record Ask(
         int format = in.octet();
         int kind = in.octet();
         if (format != FORMAT || kind >= Kind.values().length) {
-            throw new MalformedMessageException("the database does not understand such a message (" + format + "."
-                    + kind + "): its program is older than yours");
+            throw new MalformedMessageException("the server does not support this message (format " + format + ", kind " + kind + "): it runs an older version than the client");
         }
         Kind known = Kind.values()[kind];
         long session = in.fixed();

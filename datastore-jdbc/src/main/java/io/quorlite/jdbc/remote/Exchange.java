@@ -104,9 +104,9 @@ final class Exchange {
                 add(reply.part(), reply.length());
                 yield have == answer.length;
             }
-            case NEVER_CAME -> throw new CarrierException(false, "the call got lost on its way");
-            case NO_SESSION -> throw new CarrierException(true, "the session ended, and with it the answer");
-            case GONE, REFUSED -> throw new CarrierException(true, "the answer got lost on its way");
+            case NEVER_CAME -> throw new CarrierException(false, "the request did not reach the server");
+            case NO_SESSION -> throw new CarrierException(true, "the session ended before the response was received");
+            case GONE, REFUSED -> throw new CarrierException(true, "the response was lost");
         };
     }
 
@@ -115,7 +115,7 @@ final class Exchange {
             answer = part.length == length ? part : new byte[length];
         }
         if (length != answer.length || part.length == 0 || part.length > length - have) {
-            throw new MalformedMessageException("the parts of an answer do not fit together");
+            throw new MalformedMessageException("the chunks of a response have inconsistent lengths");
         }
         if (part != answer) {
             System.arraycopy(part, 0, answer, have, part.length);
@@ -133,7 +133,7 @@ final class Exchange {
                 interrupted = true;
                 var unused = carrier.ask(Ask.cancel(session, number));
             } catch (TimeoutException e) {
-                throw new CarrierException(true, "the database did not answer in time");
+                throw new CarrierException(true, "timed out waiting for the database to respond");
             } catch (ExecutionException e) {
                 throw e.getCause() instanceof CarrierException lost
                         ? lost

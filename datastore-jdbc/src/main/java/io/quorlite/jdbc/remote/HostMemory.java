@@ -39,8 +39,7 @@ final class HostMemory {
             if (rowidGone && text.asksForRowid() || changesGone && text.asksForChanges()) {
                 throw new SessionException(
                         Condition.REFUSED,
-                        "what this session wrote last is forgotten: it was idle for long, or the leader changed; ask in the"
-                                + " same text as you write, or write with RETURNING");
+                        "last_insert_rowid() or changes() is no longer available, because the session was" + " reopened after an idle timeout or a leader change; call the function in the same SQL" + " string as the write, or use RETURNING");
             }
             rowidGone &= !text.inserts();
             changesGone &= !text.changesRows();

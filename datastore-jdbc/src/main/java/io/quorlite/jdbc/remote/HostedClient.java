@@ -57,7 +57,7 @@ public final class HostedClient implements AutoCloseable {
                     session.discard(ask.number());
                     yield reply(Reply.Kind.RUNNING);
                 }
-                case CLOSE -> throw new IllegalStateException("is done above");
+                case CLOSE -> throw new IllegalStateException("unreachable: CLOSE is handled above");
             };
         } catch (SessionException refusal) {
             return CompletableFuture.completedFuture(Reply.refused(refusal));

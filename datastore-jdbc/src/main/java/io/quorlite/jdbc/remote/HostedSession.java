@@ -78,19 +78,19 @@ final class HostedSession {
     /** Starts a call on a session thread. The caller must hold this object's lock. */
     private void begin(Ask ask, int bytes) throws SessionException {
         if (running) {
-            throw new SessionException(Condition.OTHER, "a session does one thing at a time, and is not done yet");
+            throw new SessionException(Condition.OTHER, "the session is still running the previous request");
         }
         hold(0);
         if (host.isFull() && SessionCall.isExecute(ask.call())) {
             throw new SessionException(
                     Condition.NO_MEMORY,
-                    "what clients say and have yet to read takes all memory for it; try again later");
+                    "the server has reached its memory limit for SQL requests and unread responses; retry later");
         }
         CompletableFuture<byte[]> done = new CompletableFuture<>();
         try {
             host.threads().execute(() -> run(ask.call(), done));
         } catch (RejectedExecutionException e) {
-            throw new SessionException(Condition.UNREACHABLE, "this member is stopping; ask another one");
+            throw new SessionException(Condition.UNREACHABLE, "this member is shutting down; retry on another member");
         }
         hold(bytes);
         running = true;
@@ -172,7 +172,7 @@ final class HostedSession {
             return failed(new SessionException(Condition.REFUSED, String.valueOf(e.getMessage())));
         } catch (RuntimeException | Error e) {
             // For example, out of memory. Without a response the client would poll forever.
-            return failed(new SessionException(Condition.OUTCOME_UNKNOWN, "the database failed: " + e));
+            return failed(new SessionException(Condition.OUTCOME_UNKNOWN, "internal error in the database server: " + e));
         }
     }
 
@@ -205,7 +205,7 @@ final class HostedSession {
                     call.step() instanceof Execute execute && Effect.mayLast(execute.request(), inTransaction, false);
             throw new SessionException(
                     kept ? Condition.OUTCOME_UNKNOWN : Condition.TOO_LARGE,
-                    "an answer has up to " + ANSWER_BYTES_MAX + " bytes; ask for fewer rows at once");
+                    "the response exceeds the limit of " + ANSWER_BYTES_MAX + " bytes; fetch fewer rows at a time");
         }
     }
 

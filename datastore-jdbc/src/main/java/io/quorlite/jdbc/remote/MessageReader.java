@@ -22,7 +22,7 @@ final class MessageReader {
 
     private void require(long count) {
         if (count < 0 || count > left()) {
-            throw new MalformedMessageException("a message ends too early");
+            throw new MalformedMessageException("the SQL protocol message is truncated");
         }
     }
 
@@ -54,13 +54,13 @@ final class MessageReader {
                 return value;
             }
         }
-        throw new MalformedMessageException("a number has no end");
+        throw new MalformedMessageException("unterminated varint in an SQL protocol message");
     }
 
     int integer() {
         long value = number();
         if (value < 0 || value > Integer.MAX_VALUE) {
-            throw new MalformedMessageException("a number is too large");
+            throw new MalformedMessageException("integer out of range in an SQL protocol message");
         }
         return (int) value;
     }
@@ -107,7 +107,7 @@ final class MessageReader {
             case MessageWriter.REAL -> Double.longBitsToDouble(fixed());
             case MessageWriter.TEXT -> text();
             case MessageWriter.BLOB -> blob();
-            default -> throw new MalformedMessageException("a value of kind " + tag);
+            default -> throw new MalformedMessageException("unknown value type " + tag + " in an SQL protocol message");
         };
     }
 }

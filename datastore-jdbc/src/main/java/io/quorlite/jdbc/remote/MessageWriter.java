@@ -105,7 +105,7 @@ final class MessageWriter {
         if (value instanceof String text) {
             return octet(TEXT).text(text);
         }
-        throw new IllegalArgumentException("a " + value.getClass().getName() + " is no value of SQLite's");
+        throw new IllegalArgumentException("unsupported value type " + value.getClass().getName() + ": it is not an SQLite storage class");
     }
 
     byte[] toBytes() {

@@ -117,7 +117,7 @@ public final class RemoteSession implements Session {
             boolean late = impatient && System.nanoTime() - sinceNanos >= TimeUnit.MILLISECONDS.toNanos(patience);
             throw late || carrier.isClosed() ? givenUp(step, e) : lost(step, e);
         } catch (MalformedMessageException e) {
-            throw lost(step, new CarrierException(true, "the database's answer makes no sense: " + e.getMessage()));
+            throw lost(step, new CarrierException(true, "malformed response from the database: " + e.getMessage()));
         }
     }
 
@@ -137,8 +137,7 @@ public final class RemoteSession implements Session {
         } catch (TooLongException e) {
             throw new SessionException(
                     Condition.TOO_LARGE,
-                    "statement and values take more than " + bytesMax
-                            + " bytes, which is as much as can be sent at once");
+                    "the statement and its parameters exceed the request size limit of " + bytesMax + " bytes");
         }
     }
 
@@ -173,7 +172,7 @@ public final class RemoteSession implements Session {
             }
             // The host dropped the session, or is a different member. The call had no effect.
             if (number == 1 || inTransaction && begun == null) {
-                throw new CarrierException(false, "the session ended at the other side");
+                throw new CarrierException(false, "the server closed the session");
             }
             renew();
             if (step instanceof Fetch) {
@@ -184,7 +183,7 @@ public final class RemoteSession implements Session {
 
     private static SessionException cursorEnded() {
         return new SessionException(
-                Condition.CURSOR_ENDED, "the result is closed: its session was idle for long, or the leader changed");
+                Condition.CURSOR_ENDED, "the result set is closed: its session was idle for too long, or the leader changed");
     }
 
     private void renew() {
@@ -239,11 +238,11 @@ public final class RemoteSession implements Session {
         if (mayLast) {
             return new SessionException(
                     Condition.OUTCOME_UNKNOWN,
-                    failure.getMessage() + "; what was sent may have been done, or still be");
+                    failure.getMessage() + "; the outcome is unknown: the request may have been committed, or may still be committed later");
         }
         return open || failure.mayHaveArrived()
                 ? new SessionException(
-                        Condition.CONFLICT, failure.getMessage() + "; nothing was kept, and it is safe to repeat")
+                        Condition.CONFLICT, failure.getMessage() + "; nothing was committed, and it is safe to retry")
                 : new SessionException(Condition.UNREACHABLE, failure.getMessage());
     }
 
@@ -273,7 +272,7 @@ public final class RemoteSession implements Session {
         if (request.parameters().size() > SessionCall.SETS_MAX) {
             throw new SessionException(
                     Condition.TOO_LARGE,
-                    "a batch has up to " + SessionCall.SETS_MAX + " sets of values; send it in parts");
+                    "the batch exceeds the limit of " + SessionCall.SETS_MAX + " parameter sets; split it into smaller batches");
         }
         changed |= Effect.mayChange(request);
         Transaction first = begun != null ? begun : inTransaction ? null : request.transaction();

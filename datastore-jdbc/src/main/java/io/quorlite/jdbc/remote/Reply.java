@@ -58,7 +58,7 @@ record Reply(Kind kind, int length, byte[] part, @Nullable SessionException refu
         MessageReader in = new MessageReader(reply);
         int kind = in.octet();
         if (kind >= Kind.values().length) {
-            throw new MalformedMessageException("a reply of kind " + kind);
+            throw new MalformedMessageException("unknown reply type " + kind);
         }
         return switch (Kind.values()[kind]) {
             case ANSWER -> new Reply(Kind.ANSWER, in.integer(), in.rest(), null);

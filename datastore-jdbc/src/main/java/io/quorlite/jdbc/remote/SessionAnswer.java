@@ -99,7 +99,7 @@ final class SessionAnswer {
         int width = in.count();
         int count = in.count();
         if (width == 0 && count > 0) {
-            throw new MalformedMessageException("rows without columns");
+            throw new MalformedMessageException("a result page has rows but no columns");
         }
         List<@Nullable Object[]> rows = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {

@@ -108,8 +108,7 @@ public final class SessionHost implements AutoCloseable {
             sessions.decrementAndGet();
             throw new SessionException(
                     Condition.UNREACHABLE,
-                    "clients have " + limits.sessionsMax()
-                            + " sessions open here, which is as many as there can be; close some, or ask another member");
+                    "this member has reached its limit of " + limits.sessionsMax() + " open SQL sessions; close unused connections, or connect to another member");
         }
     }
 

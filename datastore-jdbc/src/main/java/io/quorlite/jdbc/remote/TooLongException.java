@@ -5,6 +5,6 @@ final class TooLongException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     TooLongException(int bytesMax) {
-        super("a message has up to " + bytesMax + " bytes");
+        super("the message exceeds the limit of " + bytesMax + " bytes");
     }
 }

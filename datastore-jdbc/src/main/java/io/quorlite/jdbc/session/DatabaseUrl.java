@@ -19,7 +19,7 @@ public record DatabaseUrl(boolean embedded, List<String> nodes, String database,
 
     private static final String EMBEDDED = PREFIX + "embedded:";
     private static final String REMOTE = PREFIX + "//";
-    private static final String ESCAPES = "%26 for a & that belongs to a value, %25 for a %";
+    private static final String ESCAPES = "escape & in a value as %26, and % as %25";
 
     public DatabaseUrl {
         nodes = List.copyOf(nodes);
@@ -40,8 +40,7 @@ public record DatabaseUrl(boolean embedded, List<String> nodes, String database,
         int query = url.indexOf('?');
         String path = url.substring((embedded ? EMBEDDED : REMOTE).length(), query < 0 ? url.length() : query);
         if (!embedded && path.contains("@")) {
-            throw new IllegalArgumentException("the user does not stand before the host; write " + REMOTE
-                    + "HOST:PORT/DATABASE?user=NAME&password=…, with " + ESCAPES);
+            throw new IllegalArgumentException("credentials before the host (user@host) are not supported; use " + REMOTE + "HOST:PORT/DATABASE?user=NAME&password=…; " + ESCAPES);
         }
         int slash = path.indexOf('/');
         if (slash <= 0 || slash == path.length() - 1 || path.indexOf('/', slash + 1) > 0) {
@@ -55,7 +54,7 @@ public record DatabaseUrl(boolean embedded, List<String> nodes, String database,
                 int equals = option.indexOf('=');
                 if (equals <= 0) {
                     throw new IllegalArgumentException(
-                            "option " + (i + 1) + " in the URL has no name; write name=value, and " + ESCAPES);
+                            "option " + (i + 1) + " in the URL is not of the form name=value; " + ESCAPES);
                 }
                 options.put(decode(option.substring(0, equals)), decode(option.substring(equals + 1)));
             }
@@ -77,14 +76,14 @@ public record DatabaseUrl(boolean embedded, List<String> nodes, String database,
 
     private static IllegalArgumentException wrong() {
         return new IllegalArgumentException(
-                "the URL names no database; write " + EMBEDDED + "NODE/DATABASE or " + REMOTE + "HOST:PORT/DATABASE");
+                "invalid JDBC URL; use " + EMBEDDED + "NODE/DATABASE or " + REMOTE + "HOST:PORT/DATABASE");
     }
 
     private static String decode(String text) {
         try {
             return URLDecoder.decode(text, StandardCharsets.UTF_8);
         } catch (IllegalArgumentException e) { // not chained: its message quotes the input
-            throw new IllegalArgumentException("the URL has a % without two hexadecimal digits; write " + ESCAPES);
+            throw new IllegalArgumentException("the URL contains a % that is not followed by two hexadecimal digits; " + ESCAPES);
         }
     }
 }

@@ -4,7 +4,7 @@ package io.quorlite.jdbc.session;
  * The settings with which a transaction begins.
  *
  * @param immediate whether to acquire the write lock at the start instead of at the first write; the transaction then
- *     waits for other writers instead of conflicting with them
+ *     waits for other writers, which avoids most conflicts; a leader change or ten idle seconds can still cause one
  * @param readOnly whether writes fail with {@link Condition#READ_ONLY}
  * @param reads the consistency level of the reads before the first write
  * @param foreignKeys whether foreign keys are enforced; if not, the transaction is not batched with others, which rely

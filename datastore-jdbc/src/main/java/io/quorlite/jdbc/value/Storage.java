@@ -94,7 +94,7 @@ public final class Storage {
         try {
             return stream == null ? null : stream.readNBytes((int) Math.min(length, Integer.MAX_VALUE));
         } catch (IOException e) {
-            throw new SQLException("the stream of a parameter cannot be read: " + e.getMessage(), "22000", e);
+            throw new SQLException("cannot read the InputStream of a parameter: " + e.getMessage(), "22000", e);
         }
     }
 
@@ -115,7 +115,7 @@ public final class Storage {
                 left -= read;
             }
         } catch (IOException e) {
-            throw new SQLException("the reader of a parameter cannot be read: " + e.getMessage(), "22000", e);
+            throw new SQLException("cannot read the Reader of a parameter: " + e.getMessage(), "22000", e);
         }
         return text.toString();
     }
