@@ -118,11 +118,10 @@ public record Backup(
     static Backup of(Map<String, String> about) throws DamagedBackupException {
         String format = about.get("format");
         if (format == null) {
-            throw new DamagedBackupException("it is a database of this store, but no backup");
+            throw new DamagedBackupException("the file is a Quorlite database, but not a backup");
         }
         if (!format.equals(FORMAT) && !format.equals(FORMAT_WITH_DATABASES)) {
-            throw new DamagedBackupException("it has the format '" + format + "', this program knows '" + FORMAT
-                    + "' and '" + FORMAT_WITH_DATABASES + "'");
+            throw new DamagedBackupException("the backup has the unsupported format '" + format + "'; this version supports '" + FORMAT + "' and '" + FORMAT_WITH_DATABASES + "'");
         }
         try {
             return new Backup(
@@ -137,7 +136,7 @@ public record Backup(
                     names(about, DATABASES),
                     names(about, LEFT_OUT));
         } catch (NumberFormatException | DateTimeException e) {
-            throw new DamagedBackupException("what it says of itself cannot be read: " + e.getMessage());
+            throw new DamagedBackupException("the backup's metadata is malformed: " + e.getMessage());
         }
     }
 
@@ -149,7 +148,7 @@ public record Backup(
     private static String text(Map<String, String> about, String name) throws DamagedBackupException {
         String value = about.get(name);
         if (value == null) {
-            throw new DamagedBackupException("it does not say its " + name);
+            throw new DamagedBackupException("the backup's metadata lacks the field " + name);
         }
         return value;
     }

@@ -146,14 +146,13 @@ public final class BackupFile {
         try {
             StorePosition position = StoreFile.verify(file, pace).position();
             if (position.revision() != backup.revision()) {
-                throw new DamagedBackupException("it says that its revision is " + backup.revision()
-                        + ", and has revision " + position.revision());
+                throw new DamagedBackupException("the backup's metadata states revision " + backup.revision() + ", but its data is at revision " + position.revision());
             }
             DatabasesBehind.in(file, Files.size(file) - Seal.LENGTH).verify(file, pace::step);
         } catch (DamagedBundleException e) {
-            throw new DamagedBackupException("its SQL databases are damaged: " + e.getMessage());
+            throw new DamagedBackupException("the backup's SQL databases are corrupt: " + e.getMessage());
         } catch (StorageException e) {
-            throw new DamagedBackupException("its records are damaged: " + e.getMessage());
+            throw new DamagedBackupException("the backup's records are corrupt: " + e.getMessage());
         }
         return new Verified(backup, Files.size(file), hash);
     }
@@ -180,7 +179,7 @@ public final class BackupFile {
                     IndexSize.ofFile(located),
                     backup.created().getEpochSecond());
         } catch (StorageException e) {
-            throw new DamagedBackupException("its records are damaged: " + e.getMessage());
+            throw new DamagedBackupException("the backup's records are corrupt: " + e.getMessage());
         }
     }
 
@@ -221,7 +220,7 @@ public final class BackupFile {
                     new RestoreRevision(Instant.now(), bump).ofNewCluster(backup.revision(), backup.created(), seen);
             StoreFile.attach(database, revision - backup.revision());
         })) {
-            log.info("{} has the data of {} in {}", made.identity().name(), file, directory);
+            log.info("member {} was restored from the backup {} into the data directory {}", made.identity().name(), file, directory);
         }
         return verified[0];
     }
@@ -258,7 +257,7 @@ public final class BackupFile {
         try {
             return Backup.of(StoreFile.about(DataDirectory.located(file)));
         } catch (StorageException e) {
-            throw new DamagedBackupException("it cannot be read as a database: " + e.getMessage());
+            throw new DamagedBackupException("the file cannot be read as a database: " + e.getMessage());
         }
     }
 }

@@ -49,7 +49,7 @@ public final class BackupPieces implements Closeable {
         left -= piece.length;
         boolean ended = piece.length == 0;
         if (ended || left == 0 && !HexFormat.of().formatHex(digest.digest()).equals(sha256)) {
-            throw new DamagedBackupException("it changed while it was read");
+            throw new DamagedBackupException("the backup file changed while it was being read");
         }
         return Bytes.wrap(piece);
     }

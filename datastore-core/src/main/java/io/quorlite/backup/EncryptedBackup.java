@@ -89,7 +89,7 @@ public final class EncryptedBackup {
             long whole = head.bytes().length + head.length() + pieces * PieceCipher.TAG_BYTES;
             if (Files.size(file) != whole) {
                 throw new DamagedBackupException(
-                        "it is cut off: it has " + Files.size(file) + " bytes, and had " + whole);
+                        "the file is truncated or has extra data: it has " + Files.size(file) + " bytes, expected " + whole);
             }
             return head.backup();
         }

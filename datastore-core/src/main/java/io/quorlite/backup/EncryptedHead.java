@@ -92,7 +92,7 @@ record EncryptedHead(Backup backup, long length, int iterations, String salt, St
                     .generateSecret(spec)
                     .getEncoded());
         } catch (GeneralSecurityException e) {
-            throw new AssertionError("every JDK has PBKDF2", e);
+            throw new AssertionError("PBKDF2 is unavailable, although every JDK must provide it", e);
         }
     }
 
@@ -137,7 +137,7 @@ record EncryptedHead(Backup backup, long length, int iterations, String salt, St
                         .strip()
                         .equals(sha256(text.substring(0, end).getBytes(StandardCharsets.UTF_8)))) {
             throw new DamagedBackupException(
-                    "the lines at its beginning, which say how it was encrypted, were changed");
+                    "the encryption header is corrupt: its checksum is missing or does not match");
         }
         Map<String, String> lines = new TreeMap<>();
         text.substring(FIRST.length(), end).lines().forEach(line -> {
@@ -147,7 +147,7 @@ record EncryptedHead(Backup backup, long length, int iterations, String salt, St
         try {
             int iterations = Integer.parseInt(lines.getOrDefault("pbkdf2_hmac_sha256", ""));
             if (iterations < 1 || iterations > ITERATIONS_MAX) {
-                throw new DamagedBackupException("its key would take " + iterations + " rounds to make");
+                throw new DamagedBackupException("the encryption header has an invalid PBKDF2 iteration count: " + iterations + " (must be 1 to " + ITERATIONS_MAX + ")");
             }
             return new EncryptedHead(
                     Backup.of(lines),
@@ -156,7 +156,7 @@ record EncryptedHead(Backup backup, long length, int iterations, String salt, St
                     lines.getOrDefault("salt", ""),
                     lines.getOrDefault("check", ""));
         } catch (NumberFormatException e) {
-            throw new DamagedBackupException("it does not say how its key is made");
+            throw new DamagedBackupException("the encryption header lacks a valid PBKDF2 iteration count or content length");
         }
     }
 
@@ -170,14 +170,14 @@ record EncryptedHead(Backup backup, long length, int iterations, String salt, St
             }
             last = next;
         }
-        throw new DamagedBackupException("it is cut off, or no encrypted backup");
+        throw new DamagedBackupException("the file is truncated or is not an encrypted backup: its header is incomplete");
     }
 
     private static String sha256(byte[] bytes) {
         try {
             return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
         } catch (GeneralSecurityException e) {
-            throw new AssertionError("every JDK has SHA-256", e);
+            throw new AssertionError("SHA-256 is unavailable, although every JDK must provide it", e);
         }
     }
 }

@@ -113,14 +113,13 @@ public final class EtcdReader implements Closeable {
                 && kv.createRevision() <= kv.modRevision()
                 && kv.version() > 0;
         if (!sound) {
-            throw new DamagedBackupException("its revision " + revision.main() + "." + revision.sub()
-                    + " has a record that belongs elsewhere: " + kv);
+            throw new DamagedBackupException("the record at revision " + revision.main() + "." + revision.sub() + " has inconsistent revision or version fields: " + kv);
         }
     }
 
     private void visit(String bucket, BoltFile.Visitor visitor) throws IOException {
         if (!visitIfThere(bucket, visitor)) {
-            throw new DamagedBackupException("it has no bucket '" + bucket + "': it is no database of etcd 3");
+            throw new DamagedBackupException("the file is not an etcd v3 database: it has no bucket '" + bucket + "'");
         }
     }
 
@@ -160,8 +159,7 @@ public final class EtcdReader implements Closeable {
                     ? revision.sub() == sub + 1
                     : revision.main() == main + 1 && revision.sub() == 0;
             if (!follows) {
-                throw new DamagedBackupException("what was written before its revision " + revision.main() + "."
-                        + revision.sub() + " is missing");
+                throw new DamagedBackupException("the etcd snapshot's history has a gap before revision " + revision.main() + "." + revision.sub());
             }
             main = revision.main();
             sub = revision.sub();

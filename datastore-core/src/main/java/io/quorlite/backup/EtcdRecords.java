@@ -31,20 +31,17 @@ final class EtcdRecords {
      */
     static Revision revision(byte[] key) throws DamagedBackupException {
         if (key.length < REVISION_LENGTH || key.length > REVISION_LENGTH + 1 || key[Long.BYTES] != LINE) {
-            throw new DamagedBackupException("a revision in it is none");
+            throw new DamagedBackupException("the etcd snapshot contains a malformed revision");
         }
         ByteBuffer numbers = ByteBuffer.wrap(key);
         long main = numbers.getLong(0);
         long sub = numbers.getLong(Long.BYTES + 1);
         if (main <= 0 || sub < 0) {
-            throw new DamagedBackupException("a revision in it is none");
+            throw new DamagedBackupException("the etcd snapshot contains an invalid revision: " + main + "." + sub);
         }
         if (main > Revision.MAIN_MAX || sub >= Revision.SUB_LIMIT) {
             throw new DamagedBackupException(
-                    "its revision " + main + "." + sub + " is beyond " + Revision.MAIN_MAX + "."
-                            + (Revision.SUB_LIMIT - 1)
-                            + ", the last that this store can have; 'etcdctl compact' removes changes"
-                            + " of large transactions");
+                    "revision " + main + "." + sub + " exceeds Quorlite's limits (main revision " + Revision.MAIN_MAX + ", sub revision " + (Revision.SUB_LIMIT - 1) + "); 'etcdctl compact' removes the history of large transactions");
         }
         return new Revision(main, (int) sub);
     }

@@ -108,7 +108,7 @@ final class EtcdUsers {
         }
         Permission.Access[] known = Permission.Access.values();
         if (access < 0 || access >= known.length) {
-            throw new DamagedBackupException("one of its roles has a permission to nothing known");
+            throw new DamagedBackupException("a role in the etcd snapshot has an unknown permission type: " + access);
         }
         return new Permission(known[access], key, end);
     }
@@ -151,7 +151,7 @@ final class EtcdUsers {
         try {
             txn = change.on(made).orElse(null);
         } catch (AuthException refused) {
-            throw new DamagedBackupException("its users and roles cannot be taken over: " + refused.getMessage());
+            throw new DamagedBackupException("the etcd snapshot's users and roles cannot be imported: " + refused.getMessage());
         }
         if (txn == null) {
             return;

@@ -31,7 +31,7 @@ final class PieceCipher {
         try {
             return cipher(Cipher.ENCRYPT_MODE, last).doFinal(piece);
         } catch (GeneralSecurityException e) {
-            throw new AssertionError("every JDK has AES in GCM", e);
+            throw new AssertionError("AES-GCM encryption failed, although every JDK must support it", e);
         }
     }
 
@@ -44,16 +44,15 @@ final class PieceCipher {
         long at = number;
         if (piece.length < TAG_BYTES) {
             throw new DamagedBackupException(
-                    "it is cut off: the passphrase is right, and its piece " + at + " is missing");
+                    "the backup is truncated: the passphrase is correct, but chunk " + at + " is missing");
         }
         try {
             return cipher(Cipher.DECRYPT_MODE, last).doFinal(piece);
         } catch (AEADBadTagException e) {
             throw new DamagedBackupException(
-                    "its content was changed or cut off: the passphrase is right, and its piece " + at
-                            + " does not fit");
+                    "the backup is corrupt or truncated: the passphrase is correct, but chunk " + at + " fails its integrity check");
         } catch (GeneralSecurityException e) {
-            throw new AssertionError("every JDK has AES in GCM", e);
+            throw new AssertionError("AES-GCM decryption failed, although every JDK must support it", e);
         }
     }
 

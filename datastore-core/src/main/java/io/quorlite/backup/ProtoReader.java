@@ -84,6 +84,6 @@ final class ProtoReader {
     }
 
     private static DamagedBackupException damaged() {
-        return new DamagedBackupException("a record in it is not as etcd writes them");
+        return new DamagedBackupException("the etcd snapshot contains a malformed protobuf record");
     }
 }

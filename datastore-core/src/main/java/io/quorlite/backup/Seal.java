@@ -63,8 +63,7 @@ final class Seal {
             String sealed = read(channel);
             String found = hex(channel, channel.size() - LENGTH, pace);
             if (!found.equals(sealed)) {
-                throw new DamagedBackupException("its content was changed: its SHA-256 is " + found + ", and was "
-                        + sealed + " when it was made");
+                throw new DamagedBackupException("checksum mismatch: the backup's SHA-256 is " + found + ", but was " + sealed + " when the backup was created");
             }
             return found;
         }
@@ -81,7 +80,7 @@ final class Seal {
                 return hash;
             }
         }
-        throw new DamagedBackupException("its last line is missing: it is cut off, or no backup");
+        throw new DamagedBackupException("the file is truncated or is not a backup: its checksum trailer is missing");
     }
 
     private static String text(String hash) {
@@ -101,7 +100,7 @@ final class Seal {
         for (long left = length; left > 0; ) {
             int read = in.read(buffer, 0, (int) Math.min(buffer.length, left));
             if (read < 0) {
-                throw new DamagedBackupException("it became shorter while it was read");
+                throw new DamagedBackupException("the file was truncated while it was being read");
             }
             digest.update(buffer, 0, read);
             left -= read;
@@ -114,7 +113,7 @@ final class Seal {
         try {
             return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
-            throw new AssertionError("every JDK has SHA-256", e);
+            throw new AssertionError("SHA-256 is unavailable, although every JDK must provide it", e);
         }
     }
 }

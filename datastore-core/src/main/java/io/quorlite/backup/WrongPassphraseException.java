@@ -7,6 +7,6 @@ public final class WrongPassphraseException extends IOException {
     private static final long serialVersionUID = 1;
 
     public WrongPassphraseException() {
-        super("it was encrypted with another passphrase");
+        super("the backup was encrypted with a different passphrase");
     }
 }

@@ -81,7 +81,7 @@ public final class BoltFile implements Closeable {
     private void entries(byte[] bucket, Visitor visitor) throws IOException {
         ByteBuffer value = ByteBuffer.wrap(bucket).order(ByteOrder.LITTLE_ENDIAN);
         if (bucket.length < 2 * Long.BYTES) {
-            throw new DamagedBoltException("a bucket does not say where it begins");
+            throw new DamagedBoltException("a bbolt bucket has a truncated header");
         }
         long root = value.getLong(0);
         Page top = root == 0 ? Page.inline(value.position(2 * Long.BYTES).slice()) : pages.page(root);
@@ -120,7 +120,7 @@ public final class BoltFile implements Closeable {
 
         boolean pages(Page page, int depth) throws IOException {
             if (--pagesLeft < 0 || depth > DEPTH_MAX) {
-                throw page.damaged("is part of a circle");
+                throw page.damaged("is part of a cycle in the B+ tree");
             }
             for (int element = 0; element < page.count(); element++) {
                 if (page.isBranch() ? pages(pages.page(page.below(element)), depth + 1) : leaf(page, element)) {
@@ -133,7 +133,7 @@ public final class BoltFile implements Closeable {
         private boolean leaf(Page page, int element) throws IOException {
             byte[] key = page.key(element);
             if (last != null && Arrays.compareUnsigned(last, key) >= 0) {
-                throw page.damaged("has keys out of their order");
+                throw page.damaged("has keys that are out of order");
             }
             last = key;
             return elements.element(page, element, key);

@@ -48,7 +48,7 @@ public final class BoltWriter implements Closeable {
     /** Adds an entry to the current bucket. */
     public void put(byte[] key, byte[] value) throws IOException {
         if (entries == null) {
-            throw new IllegalStateException("no bucket was begun");
+            throw new IllegalStateException("no bucket is open; call begin() first");
         }
         entries.entry(key, value, 0);
     }

@@ -46,19 +46,19 @@ final class Page {
             throw damaged("is neither a branch nor a leaf");
         }
         if (isBranch() && count() == 0) {
-            throw damaged("is a branch to nowhere");
+            throw damaged("is a branch without children");
         }
     }
 
     /** Parses an inline page. bbolt stores the only page of a small bucket in the bucket's value. */
     static Page inline(ByteBuffer value) throws DamagedBoltException {
-        String name = "a page in a bucket's value";
+        String name = "an inline bbolt page";
         int length = value.remaining();
         if (length < HEADER_LENGTH || describedBytes(value) > length) {
-            throw new DamagedBoltException(name + " is cut off");
+            throw new DamagedBoltException(name + " is truncated");
         }
         return new Page(name, length, value, (offset, wanted) -> {
-            throw new AssertionError("all of it was there");
+            throw new AssertionError("unexpected read past an inline page, which is fully in memory");
         });
     }
 
@@ -127,10 +127,10 @@ final class Page {
 
     private byte[] bytes(long from, long size) throws IOException {
         if (from < describedBytes(beginning) || from + size > length) {
-            throw damaged("has an element that reaches out of it");
+            throw damaged("has an element outside the page's bounds");
         }
         if (size > ENTRY_BYTES_MAX) {
-            throw damaged("has an entry of " + size + " bytes, more than the " + ENTRY_BYTES_MAX + " that can be read");
+            throw damaged("has an entry of " + size + " bytes, which exceeds the limit of " + ENTRY_BYTES_MAX + " bytes");
         }
         byte[] bytes = new byte[(int) size];
         if (from + size <= beginning.limit()) {

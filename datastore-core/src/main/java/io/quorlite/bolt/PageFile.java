@@ -29,7 +29,7 @@ final class PageFile implements Closeable {
             long needed = meta.pages() * meta.pageSize();
             if (channel.size() < needed) {
                 throw new DamagedBoltException(
-                        "the file is cut off: it has " + channel.size() + " bytes, and had " + needed);
+                        "the file is truncated: it has " + channel.size() + " bytes, expected at least " + needed);
             }
             return new PageFile(channel, meta);
         } catch (IOException | RuntimeException e) {
@@ -50,7 +50,7 @@ final class PageFile implements Closeable {
                 return second;
             }
         }
-        throw new DamagedBoltException("no page says where the data begins: the file is none of bbolt's, or damaged");
+        throw new DamagedBoltException("the file is corrupt or is not a bbolt database: it has no valid meta page");
     }
 
     private static @Nullable Meta meta(FileChannel channel, long page) throws IOException {
@@ -63,20 +63,20 @@ final class PageFile implements Closeable {
     }
 
     Page page(long id) throws IOException {
-        String name = "page " + Long.toUnsignedString(id);
+        String name = "bbolt page " + Long.toUnsignedString(id);
         if (id < 2 || id >= meta.pages()) {
-            throw new DamagedBoltException(name + " is referred to, and cannot be");
+            throw new DamagedBoltException(name + " is referenced, but its ID is out of range");
         }
         long start = id * meta.pageSize();
         ByteBuffer beginning = read(channel, start, meta.pageSize()).order(ByteOrder.LITTLE_ENDIAN);
         long pages = 1 + Integer.toUnsignedLong(beginning.getInt(12));
         if (beginning.getLong(0) != id || pages > meta.pages() - id) {
-            throw new DamagedBoltException(name + " is damaged");
+            throw new DamagedBoltException(name + " has a corrupt header");
         }
         long length = pages * meta.pageSize();
         int described = Page.describedBytes(beginning);
         if (described > length) {
-            throw new DamagedBoltException(name + " has more elements than room");
+            throw new DamagedBoltException(name + " declares more elements than fit in it");
         }
         if (described > beginning.limit()) {
             beginning = read(channel, start, described);
@@ -88,7 +88,7 @@ final class PageFile implements Closeable {
         ByteBuffer read = ByteBuffer.allocate(length);
         while (read.hasRemaining()) {
             if (channel.read(read, position + read.position()) < 0) {
-                throw new DamagedBoltException("the file became shorter while it was read");
+                throw new DamagedBoltException("the file was truncated while it was being read");
             }
         }
         return read.flip();

@@ -27,7 +27,7 @@ final class TreeWriter {
      */
     void entry(byte[] key, byte[] value, int flags) throws IOException {
         if (last != null && Arrays.compareUnsigned(last, key) >= 0) {
-            throw new IllegalArgumentException("keys come in their order, each once");
+            throw new IllegalArgumentException("keys must be unique and in ascending order");
         }
         last = key;
         leaves.add(new Element(key, value, flags));

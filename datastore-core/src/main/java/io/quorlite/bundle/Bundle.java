@@ -74,28 +74,28 @@ public record Bundle(long firstBytes, List<Part> parts) {
                 || directoryBytes < 0
                 || directoryBytes > PARTS_MAX * (PART_BYTES + NAME_BYTES_MAX)
                 || directoryBytes > end - firstBytes - FOOTER_BYTES) {
-            throw new DamagedBundleException("what says which databases are in it makes no sense");
+            throw new DamagedBundleException("the footer that describes the file's SQL databases has invalid values");
         }
         ByteBuffer directory = read(channel, end - FOOTER_BYTES - directoryBytes, directoryBytes);
         if (Directory.crc(directory.array(), count, first) != crc) {
-            throw new DamagedBundleException("what says which databases are in it was changed");
+            throw new DamagedBundleException("the file's list of SQL databases fails its checksum");
         }
         Bundle bundle = new Bundle(firstBytes, Directory.decode(directory, count));
         if (bundle.offset(bundle.parts.size()) != end - FOOTER_BYTES - directoryBytes) {
-            throw new DamagedBundleException("the databases in it are not as long as it says");
+            throw new DamagedBundleException("the listed sizes of the SQL databases do not match the file's size");
         }
         return bundle;
     }
 
     private static DamagedBundleException cutOff(long end) {
-        return new DamagedBundleException("it is cut off after " + end + " bytes: databases are missing at its end");
+        return new DamagedBundleException("the file is truncated after " + end + " bytes: SQL databases are missing at its end");
     }
 
     static ByteBuffer read(FileChannel channel, long offset, int length) throws IOException {
         ByteBuffer data = ByteBuffer.allocate(length);
         while (data.hasRemaining()) {
             if (channel.read(data, offset + data.position()) < 0) {
-                throw new DamagedBundleException("it became shorter while it was read");
+                throw new DamagedBundleException("the file was truncated while it was being read");
             }
         }
         return data.flip();
@@ -159,7 +159,7 @@ public record Bundle(long firstBytes, List<Part> parts) {
                 }
             }
         }
-        throw new DamagedBundleException("there is no database " + name + " in it");
+        throw new DamagedBundleException("the file does not contain SQL database " + name);
     }
 
     private static void extract(FileChannel channel, long offset, Part part, Path target, Runnable step)

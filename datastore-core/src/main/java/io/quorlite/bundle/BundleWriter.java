@@ -36,7 +36,7 @@ public final class BundleWriter implements Closeable {
         int nameBytes = name.getBytes(StandardCharsets.UTF_8).length;
         if (parts.size() == Bundle.PARTS_MAX || nameBytes > Bundle.NAME_BYTES_MAX) {
             throw new IOException(
-                    "more than " + Bundle.PARTS_MAX + " databases, or a name longer than " + Bundle.NAME_BYTES_MAX);
+                    "cannot append SQL database " + name + ": the limits are " + Bundle.PARTS_MAX + " databases per file and " + Bundle.NAME_BYTES_MAX + " bytes per name");
         }
         CRC32C crc = new CRC32C();
         byte[] buffer = new byte[Bundle.BUFFER_BYTES];
@@ -53,7 +53,7 @@ public final class BundleWriter implements Closeable {
     /** Writes the directory and footer and syncs the file. At least one part must have been added. */
     public void finish() throws IOException {
         if (parts.isEmpty()) {
-            throw new IllegalStateException("a file alone is no bundle");
+            throw new IllegalStateException("cannot finish a bundle without any appended part");
         }
         Content.write(channel, Directory.encode(firstBytes, parts));
         channel.force(true);

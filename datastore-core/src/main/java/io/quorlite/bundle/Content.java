@@ -25,7 +25,7 @@ final class Content {
             done += length;
         }
         if ((int) crc.getValue() != part.crc()) {
-            throw new DamagedBundleException("the database " + part.name() + " in it was changed");
+            throw new DamagedBundleException("SQL database " + part.name() + " in the file fails its checksum");
         }
     }
 

@@ -54,16 +54,16 @@ final class Directory {
                 directory.get(name);
                 Part part = new Part(new String(name, StandardCharsets.UTF_8), directory.getLong(), directory.getInt());
                 if (part.length() < 0) {
-                    throw new DamagedBundleException("a database in it has a length below 0");
+                    throw new DamagedBundleException("the file's list of SQL databases contains a negative size");
                 }
                 parts.add(part);
             }
             if (directory.hasRemaining()) {
-                throw new DamagedBundleException("it says more of its databases than it has");
+                throw new DamagedBundleException("the file's list of SQL databases is longer than its footer states");
             }
             return parts;
         } catch (BufferUnderflowException e) {
-            throw new DamagedBundleException("it says less of its databases than it has");
+            throw new DamagedBundleException("the file's list of SQL databases is shorter than its footer states");
         }
     }
 }

@@ -116,7 +116,7 @@ public final class DirectoryLock implements AutoCloseable {
             try {
                 Files.createFile(file);
             } catch (FileAlreadyExistsException e) {
-                log.debug("another process was first to make {}", file);
+                log.debug("another process has already created the lock file {}", file);
             }
         }
     }
@@ -138,7 +138,7 @@ public final class DirectoryLock implements AutoCloseable {
             if (!channel.isOpen()) { // an interrupt closed the channel, which released the lock
                 throw e;
             }
-            log.debug("cannot note who holds the lock", e);
+            log.debug("cannot write this process's pid to the lock file", e);
         }
     }
 
@@ -157,6 +157,6 @@ public final class DirectoryLock implements AutoCloseable {
 
     private static IOException inUse(Path directory, String holder) {
         return new DirectoryInUseException(
-                "the data directory " + directory + " is in use by " + holder + "; stop that one first");
+                "the data directory " + directory + " is in use by " + holder + "; stop that process first");
     }
 }

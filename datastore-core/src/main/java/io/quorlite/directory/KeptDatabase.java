@@ -50,13 +50,13 @@ final class KeptDatabase {
         long first = member.firstIndex();
         long kept = StoppedMember.recordIndex(snapshot);
         if (first > kept + 1) {
-            log.warn("the log begins at {}, and the kept database needs it from {} on", first, kept + 1);
+            log.warn("cannot roll back the database: the Raft log starts at index {}, but the saved copy needs" + " the entries from index {}", first, kept + 1);
             return false;
         }
         long applied = applied(data);
         long last = member.position().lastIndex();
         if (applied > last) {
-            log.warn("the log ends at {}, and the database that would be replaced has applied {}", last, applied);
+            log.warn("cannot roll back the database: the Raft log ends at index {}, but the current database" + " has applied index {}", last, applied);
             return false;
         }
         Path copy = data.staging().resolve("kept.db");
@@ -83,7 +83,7 @@ final class KeptDatabase {
             StorePosition position = SqliteStore.position(data.database());
             return position == null ? 0 : position.appliedIndex();
         } catch (IOException | RuntimeException e) {
-            log.warn("the database that is replaced cannot be read", e);
+            log.warn("cannot read the applied index of the database that the rollback replaces", e);
             return 0;
         }
     }

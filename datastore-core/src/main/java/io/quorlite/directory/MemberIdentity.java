@@ -62,8 +62,7 @@ public record MemberIdentity(
                 .filter(member -> member.name().equals(settings.name()))
                 .findFirst()
                 .orElseThrow(() ->
-                        new IllegalArgumentException("the name '" + settings.name() + "' is not among the members "
-                                + members.stream().map(Member::name).toList()));
+                        new IllegalArgumentException("the member name '" + settings.name() + "' is not among the configured members " + members.stream().map(Member::name).toList()));
         long clusterId = StaticCluster.clusterId(settings.clusterToken(), members);
         return new MemberIdentity(
                 clusterId, settings.clusterToken(), self.id(), self.name(), members, settings.advertised(), false);
@@ -104,7 +103,7 @@ public record MemberIdentity(
     private static void requireWord(String what, String value) {
         if (value.isEmpty() || value.chars().anyMatch(c -> c <= ' ')) {
             throw new IllegalArgumentException(
-                    "a " + what + " must not be empty or have blanks in it: '" + value + "'");
+                    "the " + what + " must not be empty or contain whitespace: '" + value + "'");
         }
     }
 
@@ -117,7 +116,7 @@ public record MemberIdentity(
                     .map(Member::peerAddress)
                     .findFirst()
                     .orElseThrow(() ->
-                            new IllegalArgumentException("a newcomer needs an address at which the others reach it"));
+                            new IllegalArgumentException("a joining member needs an advertised peer address at which the other members can reach it"));
         }
         return new Member(memberId, name, told, false);
     }
@@ -186,7 +185,7 @@ public record MemberIdentity(
         String text = new String(file, StandardCharsets.UTF_8);
         int end = text.lastIndexOf(CHECKSUM);
         if (end < 0 || !text.substring(end).equals(CHECKSUM + checksum(text.substring(0, end)) + "\n")) {
-            throw new IOException("the identity file is damaged: its checksum does not match");
+            throw new IOException("the identity file is corrupt: its checksum does not match");
         }
         return parse(text.substring(0, end).lines().toList());
     }
@@ -214,13 +213,13 @@ public record MemberIdentity(
                     address,
                     survivorPending);
         } catch (IndexOutOfBoundsException | IllegalArgumentException e) {
-            throw new IOException("the identity file has a form that this version does not know", e);
+            throw new IOException("the identity file has a format that this version does not support", e);
         }
     }
 
     private static Member member(String[] words) {
         if (words.length != 5 || !words[0].equals("member")) {
-            throw new IllegalArgumentException("not a member line");
+            throw new IllegalArgumentException("malformed member line in the identity file");
         }
         return new Member(id(words[1]), words[2], PeerAddress.parse(words[3]), words[4].equals("learner"));
     }

@@ -56,7 +56,7 @@ public final class NativeLibraries {
             }
         }
         LOG.warn(
-                "neither {} nor {} allows execution, which native libraries need: name one that does, with -D{}=",
+                "cannot load native libraries from {} or {}: neither directory allows execution; specify" + " one that does with -D{}=DIR",
                 temporary,
                 cache,
                 PREFERRED);

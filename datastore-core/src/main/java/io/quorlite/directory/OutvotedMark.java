@@ -19,7 +19,7 @@ public record OutvotedMark(Path file, String cluster) {
 
     /** Returns the exception that reports a marked database as diverged. */
     public static CorruptDatabaseException damage() {
-        return new CorruptDatabaseException("it has applied something else than most members");
+        return new CorruptDatabaseException("the database has diverged from the majority of members");
     }
 
     public void set() throws IOException {

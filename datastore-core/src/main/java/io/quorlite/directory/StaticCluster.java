@@ -60,7 +60,7 @@ final class StaticCluster {
             long id = ByteBuffer.wrap(digest).getLong();
             return id == 0 ? 1 : id;
         } catch (NoSuchAlgorithmException e) {
-            throw new AssertionError("every JDK has SHA-256", e);
+            throw new AssertionError("SHA-256 is unavailable, although every JDK must provide it", e);
         }
     }
 }

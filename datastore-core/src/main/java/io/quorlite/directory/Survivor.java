@@ -23,7 +23,7 @@ final class Survivor {
 
     static void formNewGroup(DataDirectory data, long newClusterId, Checkpoint checkpoint) throws IOException {
         if (newClusterId == 0) {
-            throw new IllegalArgumentException("an id of 0 means none");
+            throw new IllegalArgumentException("the new cluster ID must not be 0");
         }
         MemberIdentity before = data.identity();
         if (before.clusterId() != newClusterId) {
@@ -60,7 +60,7 @@ final class Survivor {
         member.becomeSurvivor(position.appliedIndex(), position.appliedTerm());
         checkpoint.passed("log");
         data.become(identity.survivorDone());
-        log.warn("{} is the only member of cluster {}", identity.name(), MemberIdentity.hex(identity.clusterId()));
+        log.warn("{} is now the only member of cluster {}", identity.name(), MemberIdentity.hex(identity.clusterId()));
     }
 
     /** Returns offline access to the Raft log in {@code data}. */

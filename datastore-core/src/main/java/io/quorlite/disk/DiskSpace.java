@@ -79,7 +79,7 @@ public final class DiskSpace {
         Volume volume = Volume.local(directory);
         SpaceReserve reserve = new SpaceReserve(directory);
         if (volume.freeBytes() < SpaceLimits.of(volume.totalBytes()).reserveBytes() && reserve.bytes() > 0) {
-            log.warn("{} are left on the disk of {}: the reserve is given back", words(volume.freeBytes()), directory);
+            log.warn("only {} is free on the disk of {}; releasing the reserve file so that the node can start", words(volume.freeBytes()), directory);
             reserve.shrink(0);
         }
     }
@@ -101,7 +101,7 @@ public final class DiskSpace {
     public @Nullable String refusal(long growth) {
         DiskStatus now = status;
         if (now.room() == Room.NONE) {
-            return "no room at all is left on the disk: nothing is written";
+            return "the disk has no free space left; all writes are rejected";
         }
         if (growth == 0) {
             return null;
@@ -115,7 +115,7 @@ public final class DiskSpace {
         }
         // Cap the demand, so that a write that will never fit does not block other writes forever.
         wanted = Math.max(wanted, Math.min(COPIES * growth, limits.growthBytes()));
-        return "the disk is full but for " + words(now.freeBytes()) + ", which are for deletions";
+        return "the disk is nearly full; the remaining " + words(now.freeBytes()) + " is reserved for deletions";
     }
 
     /**
@@ -187,7 +187,7 @@ public final class DiskSpace {
             }
         } catch (IOException e) {
             // If the disk has failed, the next write reports it.
-            log.debug("{} cannot see how much room its disk has", name, e);
+            log.debug("{} cannot determine its free disk space", name, e);
         }
     }
 
@@ -210,7 +210,7 @@ public final class DiskSpace {
     private void keepReserve(long free) {
         if (free < limits.spendBytes() && reservedBytes > limits.startBytes()) {
             onReserve(() -> {
-                log.warn("{} gives its reserve back: {} are left on the disk", name, words(free));
+                log.warn("{} is releasing space from its reserve file: only {} is free on the disk", name, words(free));
                 reserve.shrink(limits.startBytes());
             });
         } else if (looks > looksBeforeReserve
@@ -239,7 +239,7 @@ public final class DiskSpace {
         try {
             reserve.surrender();
         } catch (IOException e) {
-            log.warn("{} cannot give its reserve back: {}", name, e.toString());
+            log.warn("{} cannot release its disk space reserve file: {}", name, e.toString());
         }
     }
 
@@ -259,7 +259,7 @@ public final class DiskSpace {
                     troubled = false;
                 } catch (IOException e) {
                     if (!troubled) {
-                        log.warn("{} has no whole reserve for a full disk: {}", name, e.toString());
+                        log.warn("{} cannot resize the reserve file that it keeps for a full disk: {}", name, e.toString());
                     }
                     troubled = true;
                 } finally {
@@ -282,36 +282,34 @@ public final class DiskSpace {
         try {
             maintenance.execute(task);
         } catch (RejectedExecutionException e) {
-            log.debug("{} is closing", name);
+            log.debug("{} skipped a disk maintenance task because it is shutting down", name);
         }
     }
 
     private void tell(Room before, DiskStatus now) {
         String free = words(now.freeBytes());
         switch (now.room()) {
-            case ENOUGH -> log.info("{} has enough room on its disk again: {} free", name, free);
+            case ENOUGH -> log.info("{} has enough disk space again: {} free", name, free);
             case SCARCE -> {
                 if (before == Room.ENOUGH) {
                     log.warn(
-                            "{} has little room left on its disk: {} free of {}; writes are refused from {} on",
+                            "{} is low on disk space: {} free of {}; writes will be rejected below {}",
                             name,
                             free,
                             words(now.totalBytes()),
                             words(limits.growthBytes()));
                 } else {
-                    log.warn("{} takes writes again: its disk has {} free, which is still little", name, free);
+                    log.warn("{} accepts writes again, but is still low on disk space: {} free", name, free);
                 }
             }
             case FULL ->
                 log.error(
-                        "{} refuses writes: its disk is full but for {}. Reads, deletions and compactions go on. Free some"
-                                + " room on the disk, or delete keys and compact; writes are then taken by themselves",
+                        "{} rejects writes because its disk is nearly full: {} free. Reads, deletions and" + " compactions continue. Free disk space, or delete keys and compact; writes then resume" + " automatically",
                         name,
                         free);
             case NONE ->
                 log.error(
-                        "{} writes nothing any more: its disk is full and the reserve is spent. Reads go on. Free some room"
-                                + " on the disk; the rest happens by itself",
+                        "{} has stopped all writes: its disk is full and its reserve file is used up. Reads" + " continue. Free disk space; writes then resume automatically",
                         name);
         }
     }

@@ -27,9 +27,7 @@ public final class FullDisk {
             return failure;
         }
         return new DiskFullException(
-                "no room is left on the disk of " + directory
-                        + ". What was acknowledged is safe. Free some room there and start"
-                        + " the node again; what it kept in reserve may do for a start that reads and deletes",
+                "the disk of " + directory + " is full. Acknowledged writes are safe. Free disk space and restart the node; the space" + " released from its reserve file may be enough to start it for reads and deletions",
                 failure);
     }
 

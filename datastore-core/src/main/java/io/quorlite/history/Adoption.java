@@ -40,7 +40,7 @@ public final class Adoption {
             position = adopt(database.writer(), clusterId);
         } catch (SQLException e) {
             database.abandon();
-            throw StorageException.of("giving " + file + " to another cluster", e);
+            throw StorageException.of("changing the cluster ID of " + file, e);
         } catch (RuntimeException e) {
             database.abandon();
             throw e;
@@ -112,7 +112,7 @@ public final class Adoption {
             }
             connection.commit();
         } catch (SQLException e) {
-            throw StorageException.of("counting the rounds of SQL databases in " + file, e);
+            throw StorageException.of("updating the commit group counts of the SQL databases in " + file, e);
         }
     }
 

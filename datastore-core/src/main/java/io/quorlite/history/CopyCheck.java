@@ -21,7 +21,7 @@ final class CopyCheck {
             Schema.check(connection);
             return new CopiedDatabase(StorePosition.of(MetaTable.read(connection)), Files.size(copy));
         } catch (SQLException e) {
-            throw StorageException.of("reading the copy " + copy, e);
+            throw StorageException.of("reading the database copy " + copy, e);
         }
     }
 
@@ -39,7 +39,7 @@ final class CopyCheck {
         try (Connection connection = DatabaseCopies.open(copy, pace)) {
             verify(connection);
         } catch (SQLException e) {
-            throw StorageException.of("verifying the copy " + copy, e);
+            throw StorageException.of("verifying the database copy " + copy, e);
         }
         return numbers;
     }

@@ -30,7 +30,7 @@ public final class DatabasesBehind {
         DatabaseBackup.names(StoreFile.records(file)).keySet().forEach(id -> named.add(Long.toHexString(id)));
         if (!named.equals(new TreeSet<>(bundle.names()))) {
             throw new DamagedBundleException(
-                    "it should have the SQL databases " + named + ", and has " + bundle.names());
+                    "the file should contain the SQL databases " + named + ", but contains " + bundle.names());
         }
         return bundle;
     }

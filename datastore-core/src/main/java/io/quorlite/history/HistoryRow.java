@@ -76,7 +76,7 @@ final class HistoryRow {
         try {
             return verified(head, bytes(cursor, VALUE), checksum, packed, verifier);
         } catch (SQLException e) {
-            throw StorageException.of("reading a value of the history", e);
+            throw StorageException.of("reading a value from the history table", e);
         }
     }
 

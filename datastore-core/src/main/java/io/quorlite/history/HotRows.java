@@ -161,7 +161,7 @@ final class HotRows {
     private byte[] slab(long position) {
         byte[] slab = slabs[number(position)];
         if (slab == null) {
-            throw new IllegalStateException("a position that was never written: " + position);
+            throw new IllegalStateException("row cache position " + position + " was never written");
         }
         return slab;
     }

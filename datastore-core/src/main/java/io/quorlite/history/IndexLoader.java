@@ -56,7 +56,7 @@ final class IndexLoader {
         boolean sound = tombstone ? createRevision == 0 && lease == 0 : follows(main, createRevision, version, before);
         if (!sound) {
             throw new CorruptDatabaseException(
-                    "history row " + Revision.unpack(packed) + " does not follow its key's version before it");
+                    "history row " + Revision.unpack(packed) + " is inconsistent with the previous version of its key");
         }
         if (lease != 0) {
             attachments.put(key, lease);

@@ -63,7 +63,7 @@ final class NewestRows {
                 advance();
                 return true;
             } catch (SQLException e) {
-                throw StorageException.of("reading the newest rows", e);
+                throw StorageException.of("reading the newest history row of each key", e);
             }
         }
 

@@ -89,7 +89,7 @@ final class Packing {
             rowsArePacked = false;
             return true;
         } catch (SQLException e) {
-            throw StorageException.of("packing the database", e);
+            throw StorageException.of("defragmenting the database", e);
         }
     }
 

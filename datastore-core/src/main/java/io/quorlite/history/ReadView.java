@@ -104,7 +104,7 @@ final class ReadView implements KeySpace {
     }
 
     private static UnsupportedOperationException writersOnly() {
-        return new UnsupportedOperationException("a view is for reading");
+        return new UnsupportedOperationException("this view of the key space is read-only");
     }
 
     /** Thrown if a compaction passed the view's revision during the read. The caller must retry with a new view. */
@@ -112,7 +112,7 @@ final class ReadView implements KeySpace {
         private static final long serialVersionUID = 1;
 
         OvertakenException() {
-            super("overtaken by a compaction", null, false, false);
+            super("the revision was compacted during the read", null, false, false);
         }
     }
 }

@@ -31,8 +31,7 @@ final class RecordSum {
      */
     void verify(Meta meta) {
         if (records != meta.records() || sum != meta.recordSum()) {
-            throw new CorruptDatabaseException("the database has " + records + " records, its meta row says "
-                    + meta.records() + (records == meta.records() ? " with other checksums" : ""));
+            throw new CorruptDatabaseException("the database does not match its meta row: found " + records + " records, expected " + meta.records() + (records == meta.records() ? " with different checksums" : ""));
         }
     }
 }

@@ -100,12 +100,12 @@ final class Schema implements Tables<RowReader> {
     static long check(Connection connection) throws SQLException {
         long application = SqliteDatabase.number(connection, "PRAGMA application_id");
         if (application != APPLICATION_ID) {
-            throw new StorageException("not a database of this store: application_id=" + application);
+            throw new StorageException("the file is not a Quorlite key-value database: application_id=" + application);
         }
         long version = SqliteDatabase.number(connection, "PRAGMA user_version");
         if (version < 1 || version > LOADING) {
             throw new StorageException(
-                    "the database's schema has version " + version + ", this program knows versions 1 to " + LOADING);
+                    "the database has the unsupported schema version " + version + "; this release supports versions 1 to " + LOADING);
         }
         return version;
     }

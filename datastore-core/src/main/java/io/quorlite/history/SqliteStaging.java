@@ -56,12 +56,12 @@ final class SqliteStaging {
                 ResultSet row =
                         statement.executeQuery("SELECT id, bytes, staged, hash, revision, checksum FROM staging")) {
             if (!row.next()) {
-                throw new CorruptDatabaseException("the row on the staged backup is missing");
+                throw new CorruptDatabaseException("the metadata row of the backup staged for restore is missing");
             }
             Staging staging =
                     new Staging(row.getLong(1), row.getLong(2), row.getLong(3), row.getLong(4), row.getLong(5));
             if (row.getLong(6) != checksum(new Checksum(), staging)) {
-                throw new CorruptDatabaseException("the row on the staged backup fails its checksum");
+                throw new CorruptDatabaseException("the metadata row of the backup staged for restore fails its checksum");
             }
             return staging;
         }
@@ -83,7 +83,7 @@ final class SqliteStaging {
             }
         }
         if (found.staged() != staging.staged() || found.hash() != staging.hash()) {
-            throw new CorruptDatabaseException("the staged backup is damaged");
+            throw new CorruptDatabaseException("the backup staged for restore is corrupt: its size or hash does not match");
         }
     }
 

@@ -194,7 +194,7 @@ public final class SqliteStore implements Store {
             staging = SqliteStaging.read(database.writer());
         } catch (SQLException e) {
             database.abandon();
-            throw StorageException.of("looking for a staged backup in " + file, e);
+            throw StorageException.of("checking for a staged backup in " + file, e);
         }
         if (staging == null || !staging.isDecided()) {
             return database;
@@ -256,7 +256,7 @@ public final class SqliteStore implements Store {
         try {
             return SqliteStaging.read(database.writer());
         } catch (SQLException e) {
-            throw StorageException.of("looking for a staged backup", e);
+            throw StorageException.of("checking for a staged backup", e);
         }
     }
 
@@ -488,7 +488,7 @@ public final class SqliteStore implements Store {
         try (Connection snapshot = database.openSnapshot()) {
             CopyCheck.verify(snapshot);
         } catch (SQLException e) {
-            throw StorageException.of("checking the database", e);
+            throw StorageException.of("checking the database's integrity", e);
         }
     }
 
@@ -501,7 +501,7 @@ public final class SqliteStore implements Store {
         if (revision > position.revision()) {
             throw new MvccException(
                     MvccException.Kind.FUTURE_REVISION,
-                    "revision " + revision + " has not been reached, the newest is " + position.revision());
+                    "revision " + revision + " is a future revision; the current revision is " + position.revision());
         }
         if (revision < position.compactRevision()) {
             throw compacted(revision, position);

@@ -59,7 +59,7 @@ final class StagedBackup {
             keepDatabases(DatabaseFiles.numberedBeside(file), FormerDatabases.databasesOf(former));
         }
         DatabaseFiles.replace(loading, file);
-        log.info("a backup has taken the place of the data, which is in {} now", former);
+        log.info("restored the database from a backup; the previous data is kept in {}", former);
     }
 
     /**
@@ -69,7 +69,7 @@ final class StagedBackup {
      */
     private static void requireNewest(Connection connection, Staging staging) throws SQLException {
         if (!staging.equals(SqliteStaging.read(connection))) {
-            throw new StorageException("the database's file is not up to date; another process may have it open");
+            throw new StorageException("cannot load the staged backup: the database file lacks the latest transactions; another" + " process may have it open and block the WAL checkpoint");
         }
     }
 
@@ -110,7 +110,7 @@ final class StagedBackup {
         try {
             Files.createLink(former, file);
         } catch (UnsupportedOperationException | FileSystemException e) {
-            log.info("the disk of {} knows no second names, the data is copied", file);
+            log.info("cannot create a hard link to {}; copying the file instead", file);
             DatabaseCopies.requireRoom(
                     Files.size(file),
                     Objects.requireNonNull(file.toAbsolutePath().getParent()));

@@ -79,7 +79,7 @@ public final class StoreFile {
             connection.setAutoCommit(true);
             DatabaseCopies.condense(connection, backup, pace);
         } catch (SQLException e) {
-            throw StorageException.of("making a backup of the copy " + copy, e);
+            throw StorageException.of("creating a backup from the snapshot " + copy, e);
         }
     }
 
@@ -91,7 +91,7 @@ public final class StoreFile {
         try (Connection connection = DatabaseCopies.openDurably(copy)) {
             Schema.check(connection);
         } catch (SQLException e) {
-            throw StorageException.of("taking back what was half done in " + copy, e);
+            throw StorageException.of("rolling back an interrupted transaction in " + copy, e);
         }
     }
 
@@ -168,7 +168,7 @@ public final class StoreFile {
             Meta meta = MetaTable.read(connection);
             long revision = meta.revision() + revisionsSkipped;
             if (revision > Revision.MAIN_MAX / 2) {
-                throw new IOException("revision " + revision + " leaves a new cluster too few");
+                throw new IOException("cannot restore at revision " + revision + ": a new cluster must start at or below revision " + Revision.MAIN_MAX / 2);
             }
             begin(
                     connection,
@@ -198,7 +198,7 @@ public final class StoreFile {
             begin(connection, old.clusterId(), old.appliedIndex(), old.appliedTerm(), old.stateHash(), revision);
             addRecords(connection, restored(records, kept));
         } catch (SQLException e) {
-            throw StorageException.of("making a database of " + backup, e);
+            throw StorageException.of("converting the backup " + backup + " into a database", e);
         }
         DatabaseCopies.sync(backup);
     }

@@ -65,7 +65,7 @@ public final class StoreFileReader implements AutoCloseable {
         try {
             return SqliteRecords.load(connection, new RecordSum());
         } catch (SQLException e) {
-            throw StorageException.of("reading records", e);
+            throw StorageException.of("reading system records", e);
         }
     }
 
@@ -104,7 +104,7 @@ public final class StoreFileReader implements AutoCloseable {
         try {
             connection.close();
         } catch (SQLException e) {
-            throw StorageException.of("closing a store's file", e);
+            throw StorageException.of("closing the key-value store file", e);
         }
     }
 }

@@ -65,7 +65,7 @@ public final class StoreFileWriter implements AutoCloseable {
                 throw e;
             }
         } catch (SQLException e) {
-            throw StorageException.of("making " + file, e);
+            throw StorageException.of("creating " + file, e);
         }
     }
 
@@ -82,7 +82,7 @@ public final class StoreFileWriter implements AutoCloseable {
         try {
             SqliteRecords.insert(connection, records, sum);
         } catch (SQLException e) {
-            throw StorageException.of("saving records", e);
+            throw StorageException.of("saving system records", e);
         }
     }
 
@@ -90,7 +90,7 @@ public final class StoreFileWriter implements AutoCloseable {
     public void version(Revision revision, KeyValue kv) {
         long packed = revision.packed();
         if (packed <= last || kv.modRevision() != revision.main()) {
-            throw new IllegalArgumentException("after " + Revision.unpack(last) + " comes at " + revision + ": " + kv);
+            throw new IllegalArgumentException("the version at revision " + revision + " is out of order or has a different modification revision (previous revision: " + Revision.unpack(last) + "): " + kv);
         }
         last = packed;
         try {
@@ -123,7 +123,7 @@ public final class StoreFileWriter implements AutoCloseable {
             }
             return hash();
         } catch (SQLException e) {
-            throw StorageException.of("completing the history", e);
+            throw StorageException.of("finalizing the imported history", e);
         }
     }
 
@@ -170,7 +170,7 @@ public final class StoreFileWriter implements AutoCloseable {
             StoreFile.describe(connection, about);
             statement.executeUpdate("COMMIT");
         } catch (SQLException e) {
-            throw StorageException.of("completing a store's file", e);
+            throw StorageException.of("finalizing the key-value store file", e);
         }
     }
 
@@ -179,7 +179,7 @@ public final class StoreFileWriter implements AutoCloseable {
         try {
             connection.close();
         } catch (SQLException e) {
-            throw StorageException.of("closing a store's file", e);
+            throw StorageException.of("closing the key-value store file", e);
         }
     }
 }

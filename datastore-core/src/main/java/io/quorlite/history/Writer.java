@@ -104,7 +104,7 @@ final class Writer {
             throw failure;
         }
         if (open) {
-            throw new IllegalStateException("a batch is open, or one has failed");
+            throw new IllegalStateException("cannot begin a write batch: another batch is open or has failed");
         }
         open = true;
         if (begun) {
@@ -120,7 +120,7 @@ final class Writer {
 
     void requireOpen() {
         if (!open) {
-            throw new IllegalStateException("no batch is open");
+            throw new IllegalStateException("no write batch is open");
         }
     }
 
@@ -191,7 +191,7 @@ final class Writer {
         try {
             rollback.execute();
         } catch (SQLException e) {
-            throw StorageException.of("taking a transaction back", e);
+            throw StorageException.of("rolling back a transaction", e);
         }
         ended();
     }

@@ -44,7 +44,7 @@ final class BlockHashes {
         try {
             return MessageDigest.getInstance("SHA-256").digest(read(channel, offset, length));
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("each JDK has SHA-256", e);
+            throw new IllegalStateException("SHA-256 is unavailable, although every JDK must provide it", e);
         }
     }
 
@@ -52,7 +52,7 @@ final class BlockHashes {
         ByteBuffer data = ByteBuffer.allocate(length);
         while (data.hasRemaining()) {
             if (channel.read(data, offset + data.position()) < 0) {
-                throw new IOException("ends before " + (offset + length));
+                throw new IOException("the snapshot file ends before offset " + (offset + length));
             }
         }
         return data.array();

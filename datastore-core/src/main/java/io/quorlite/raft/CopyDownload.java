@@ -120,11 +120,11 @@ final class CopyDownload {
             context.registry().learn(offered.members());
             received = fetch();
         } catch (GaveUp e) {
-            LOG.warn("fetching the database of {} was given up: {}", MemberIds.text(source), e.getMessage());
+            LOG.warn("aborted the snapshot download from member {}: {}", MemberIds.text(source), e.getMessage());
         } catch (IOException | RuntimeException e) {
             context.staged().distrust();
-            LOG.warn("fetching the database of {} failed: {}", MemberIds.text(source), e.toString());
-            LOG.debug("where it failed", e);
+            LOG.warn("the snapshot download from member {} failed: {}", MemberIds.text(source), e.toString());
+            LOG.debug("stack trace of the failed snapshot download", e);
             pauseAfterFailure();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -141,11 +141,11 @@ final class CopyDownload {
                 continue; // the sender has deleted that snapshot, so open a new one
             }
             if (Files.size(staged.file()) != opened.length() || CopySource.crcOf(staged.file()) != opened.crc()) {
-                throw new IOException("the received database has a wrong checksum");
+                throw new IOException("the downloaded snapshot has the wrong size or checksum");
             }
             context.transport().send(source, CopyMessages.DONE, CopyMessages.longRequest(opened.copyId()));
             LOG.info(
-                    "received the database of {}: {} bytes, {} of them were here",
+                    "downloaded a snapshot from member {}: {} bytes, of which {} were reused from an earlier download",
                     MemberIds.text(source),
                     opened.length(),
                     Math.max(0, opened.length() - receivedBytes));
@@ -277,7 +277,7 @@ final class CopyDownload {
                     && unavailable.reason() == PeerUnavailableException.Reason.UNHANDLED) {
                 hashesKnown = false; // the sender runs release 0.1
             }
-            LOG.debug("no answer to {}", kind, e);
+            LOG.debug("no response to a snapshot request of kind {}", kind, e);
             return null;
         }
     }

@@ -65,7 +65,7 @@ final class CopyReceiver implements InstallGate, SnapshotStore.Copies {
         try {
             offered = SnapshotUri.parse(request.getUri());
         } catch (IllegalArgumentException e) {
-            failures.log("a request to install a snapshot makes no sense", e);
+            failures.log("received a malformed InstallSnapshot request", e);
             turn.askAgain();
             return;
         }
@@ -222,7 +222,7 @@ final class CopyReceiver implements InstallGate, SnapshotStore.Copies {
         @Override
         public void askAgain() {
             done.completeExceptionally(
-                    new ReplicationException(ReplicationException.Kind.TIMEOUT, "the copy has to be asked for again"));
+                    new ReplicationException(ReplicationException.Kind.TIMEOUT, "the snapshot download failed or was superseded; the request must be retried"));
         }
     }
 

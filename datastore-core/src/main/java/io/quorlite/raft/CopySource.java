@@ -92,7 +92,7 @@ final class CopySource {
 
     private void open(long from, byte[] request, PeerReply reply) {
         if (request.length != Long.BYTES) {
-            reply.fail("bad request");
+            reply.fail("malformed request to open a snapshot");
             return;
         }
         long leastIndex = ByteBuffer.wrap(request).getLong();
@@ -151,9 +151,9 @@ final class CopySource {
                 copy.ready = true;
             });
         } catch (IOException | RuntimeException e) {
-            failures.log("cannot copy the database", e);
+            failures.log("cannot create a snapshot of the database", e);
             owner.execute(() -> {
-                lastFailure = "cannot copy the database: " + e.getMessage();
+                lastFailure = "cannot create a snapshot of the database: " + e.getMessage();
                 failedNanos = System.nanoTime();
                 delete(copy);
             });
@@ -188,7 +188,7 @@ final class CopySource {
 
     private void answer(long from, byte[] request, PeerReply reply, int bytesMax, Part part) {
         if (request.length != 20) {
-            reply.fail("bad request");
+            reply.fail("malformed request to read a snapshot");
             return;
         }
         ByteBuffer in = ByteBuffer.wrap(request);
@@ -198,7 +198,7 @@ final class CopySource {
         Copy copy = copies.get(copyId);
         if (copy == null || !copy.ready || offset < 0 || offset >= copy.length || wanted < 1) {
             reply.send(Answer.failed(
-                    new ReplicationException(Kind.NOT_LEADER, "no copy " + copyId + " with an offset " + offset)));
+                    new ReplicationException(Kind.NOT_LEADER, "snapshot " + copyId + " is unavailable or has no data at offset " + offset)));
             return;
         }
         copy.users.add(from);
@@ -208,7 +208,7 @@ final class CopySource {
         } catch (IOException e) {
             failures.log("cannot read " + copy.file, e);
             delete(copy);
-            reply.fail("the copy cannot be read");
+            reply.fail("cannot read the snapshot file");
         }
     }
 

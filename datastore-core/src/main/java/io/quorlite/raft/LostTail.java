@@ -34,9 +34,7 @@ final class LostTail implements Suffrage {
         this.missing = appliedIndex > lastIndex;
         if (missing) {
             LOG.warn(
-                    "the log of {} ends at {}, but its database has applied {}: until another member has sent what is between, it votes for"
-                            + " nobody who lacks that, and does not stand for election. If all who have it are lost for good, go on with"
-                            + " this one's database: node-agent recover",
+                    "the Raft log of {} ends at index {}, but its database has applied index {}. Until a" + " leader resends the missing entries, this node does not stand for election or vote for" + " candidates that lack them. If all nodes that have the entries are permanently lost," + " recover from this node's database: node-agent recover",
                     name,
                     lastIndex,
                     appliedIndex);
@@ -52,7 +50,7 @@ final class LostTail implements Suffrage {
     public boolean mayStand() {
         if (missing && log.durableLastIndex() >= appliedIndex) {
             missing = false;
-            LOG.info("the log of {} has again what its database has applied, up to {}", name, appliedIndex);
+            LOG.info("the Raft log of {} again contains all entries that its database has applied, up to index {}", name, appliedIndex);
         }
         return !missing;
     }

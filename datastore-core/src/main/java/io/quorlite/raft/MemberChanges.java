@@ -78,11 +78,11 @@ final class MemberChanges {
         CompletableFuture<Void> result = new CompletableFuture<>();
         if (!leadership.view().leading()) {
             result.completeExceptionally(
-                    new ReplicationException(Kind.NOT_LEADER, "members are changed by the leader"));
+                    new ReplicationException(Kind.NOT_LEADER, "only the leader can change the membership"));
             return result;
         }
         if (!busy.compareAndSet(false, true)) {
-            result.completeExceptionally(new ReplicationException(Kind.OVERLOADED, "another change is under way"));
+            result.completeExceptionally(new ReplicationException(Kind.OVERLOADED, "another membership change is in progress"));
             return result;
         }
         worker.execute(() -> {
@@ -166,7 +166,7 @@ final class MemberChanges {
         }
         try {
             for (long id : joined) {
-                LOG.info("{} was taken out of the group to change its vote, and is put back", MemberIds.text(id));
+                LOG.info("adding member {} back as a learner after an interrupted promotion or demotion", MemberIds.text(id));
                 membership.expect(id);
                 putBack(id, PeerIds.of(id));
             }
@@ -174,7 +174,7 @@ final class MemberChanges {
                 stand(id, Standing.REMOVED);
             }
         } catch (ReplicationException | RuntimeException e) {
-            LOG.info("an unfinished change of members stays so for now: {}", e.getMessage());
+            LOG.info("cannot finish an interrupted membership change yet; will retry: {}", e.getMessage());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
@@ -192,7 +192,7 @@ final class MemberChanges {
         requireNew(member);
         if (!node.listLearners().contains(peer)) {
             requireReachable(member);
-            steps.append("announce " + member.name(), membership.registry().entryWith(member));
+            steps.append("replicate the address of new member " + member.name(), membership.registry().entryWith(member));
         }
         steps.run(
                 "add learner " + member.name(),
@@ -210,18 +210,18 @@ final class MemberChanges {
 
     private void requireNew(Member member) throws ReplicationException {
         if (membership.registry().standing(member.id()).compareTo(Standing.LEAVING) >= 0) {
-            throw refused("member " + MemberIds.text(member.id()) + " was removed, and an id never comes back");
+            throw refused("member " + MemberIds.text(member.id()) + " was removed, and its ID cannot be reused");
         }
         for (Member each : membership.members()) {
             boolean same = each.id() == member.id();
             if (same && (!each.learner() || !each.name().equals(member.name()))) {
-                throw refused("member " + MemberIds.text(member.id()) + " is in the group already");
+                throw refused("member " + MemberIds.text(member.id()) + " is already in the cluster");
             }
             if (!same && each.name().equals(member.name())) {
-                throw refused("there is a member with the name " + member.name() + " already");
+                throw refused("a member named " + member.name() + " already exists");
             }
             if (!same && each.peerAddress().equals(member.peerAddress())) {
-                throw refused("member " + each.name() + " has the address " + member.peerAddress());
+                throw refused("member " + each.name() + " already has the address " + member.peerAddress());
             }
         }
     }
@@ -241,10 +241,10 @@ final class MemberChanges {
         membership.expect(memberId);
         if (node.listLearners().contains(peer)) {
             awaitCaughtUp(memberId);
-            requireMajority("with " + name(memberId), voters);
+            requireMajority("after promoting " + name(memberId), voters);
             stand(memberId, Standing.JOINED);
             steps.run(
-                    "take learner " + name(memberId) + " out",
+                    "remove learner " + name(memberId) + " to add it as a voter",
                     done -> node.removeLearners(List.of(peer), done),
                     () -> !node.listLearners().contains(peer));
         }
@@ -272,9 +272,8 @@ final class MemberChanges {
         if (!caughtUp) {
             throw refused(
                     progress.alive(memberId)
-                            ? name(memberId) + " has not caught up: it has " + progress.matchIndex(memberId)
-                                    + " entries of " + wanted
-                            : name(memberId) + " does not answer");
+                            ? name(memberId) + " has not caught up: its log is at index " + progress.matchIndex(memberId) + " of " + wanted
+                            : name(memberId) + " is not responding");
         }
     }
 
@@ -301,12 +300,12 @@ final class MemberChanges {
         requireStaying(memberId);
         for (Member each : membership.members()) {
             if (each.id() != memberId && each.peerAddress().equals(address)) {
-                throw refused("member " + each.name() + " has the address " + address);
+                throw refused("member " + each.name() + " already has the address " + address);
             }
         }
         Member known = membership.registry().member(memberId, false);
         Member moved = new Member(memberId, known.name(), address, false, known.clientUrls());
-        steps.append(known.name() + " is at " + address, MemberRegistry.entryOf(moved));
+        steps.append("change the address of " + known.name() + " to " + address, MemberRegistry.entryOf(moved));
     }
 
     private void putBack(long memberId, PeerId peer) throws ReplicationException, InterruptedException {
@@ -329,14 +328,14 @@ final class MemberChanges {
                     done -> node.removeLearners(List.of(peer), done),
                     () -> !node.listLearners().contains(peer));
         } else if (membership.registry().find(memberId) == null) {
-            throw refused("no member " + MemberIds.text(memberId));
+            throw refused("the cluster has no member " + MemberIds.text(memberId));
         }
         stand(memberId, Standing.REMOVED); // from now on its connections are rejected with the reason
     }
 
     private void requireRemovable(long memberId, PeerId peer) throws ReplicationException, InterruptedException {
         if (memberId == leadership.view().leaderId()) {
-            throw refused("member " + name(memberId) + " leads: hand leadership over first");
+            throw refused("member " + name(memberId) + " is the leader; transfer leadership first");
         }
         List<PeerId> rest = new ArrayList<>(node.listPeers());
         rest.remove(peer);
@@ -358,8 +357,7 @@ final class MemberChanges {
                 .filter(id -> !progress.heardSince(id, asked))
                 .toList();
         if (!steps.await(ANSWER_MILLIS_MAX, () -> silent.get().size() * 2 < voters.size())) {
-            throw refused(what + " too few of " + voters.size() + " voters would answer; silent: "
-                    + silent.get().stream().map(this::name).toList());
+            throw refused(what + ", too few of the " + voters.size() + " voters would be reachable for a quorum; not responding: " + silent.get().stream().map(this::name).toList());
         }
     }
 
@@ -372,17 +370,17 @@ final class MemberChanges {
 
     private void requireStaying(long memberId) throws ReplicationException {
         if (membership.registry().find(memberId) == null) {
-            throw refused("no member " + MemberIds.text(memberId));
+            throw refused("the cluster has no member " + MemberIds.text(memberId));
         }
         if (membership.registry().standing(memberId).compareTo(Standing.LEAVING) >= 0) {
-            throw refused("the removal of member " + name(memberId) + " has begun");
+            throw refused("member " + name(memberId) + " is being removed or has been removed");
         }
     }
 
     private void stand(long memberId, Standing standing) throws ReplicationException, InterruptedException {
         if (membership.registry().standing(memberId).compareTo(standing) < 0) {
             steps.append(
-                    name(memberId) + " is " + standing, membership.registry().entryOf(memberId, standing));
+                    "mark member " + name(memberId) + " as " + standing, membership.registry().entryOf(memberId, standing));
         }
     }
 

@@ -76,7 +76,7 @@ final class MemberRegistry {
             byte[] bytes = Files.readAllBytes(file);
             int length = bytes.length - CRC_BYTES;
             if (length < 0 || intAt(bytes, length) != Crc.of(bytes, 0, length)) {
-                throw new CorruptLogException("wrong checksum in " + file);
+                throw new CorruptLogException("the member list in " + file + " is corrupt: its checksum does not match");
             }
             registry.put(decode(Arrays.copyOf(bytes, length)));
         }
@@ -318,7 +318,7 @@ final class MemberRegistry {
         try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(list))) {
             int version = in.readInt();
             if (version != VERSION && version != VERSION_WITHOUT_STANDING) {
-                throw new CorruptLogException("not a list of members of version " + VERSION);
+                throw new CorruptLogException("the member list has the unsupported format version " + version + "; this release supports versions up to " + VERSION);
             }
             int count = count(in);
             List<Known> members = new ArrayList<>();
@@ -329,7 +329,7 @@ final class MemberRegistry {
             }
             return members;
         } catch (IllegalArgumentException e) {
-            throw new CorruptLogException("not a list of members: " + e.getMessage());
+            throw new CorruptLogException("the member list is malformed: " + e.getMessage());
         }
     }
 
@@ -345,7 +345,7 @@ final class MemberRegistry {
     private static int count(DataInputStream in) throws IOException {
         int count = in.readInt();
         if (count < 0 || count > LIST_MAX) {
-            throw new CorruptLogException("a list of " + count + " members or addresses");
+            throw new CorruptLogException("the member list has an invalid number of members or addresses: " + count);
         }
         return count;
     }

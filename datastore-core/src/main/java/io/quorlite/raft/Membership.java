@@ -193,7 +193,7 @@ final class Membership {
         for (long removed : registry.with(Standing.REMOVED)) {
             if (transport != null && !removedBefore.contains(removed)) {
                 // it learns why when it reconnects
-                transport.disconnectInbound(removed, "it was removed from the cluster");
+                transport.disconnectInbound(removed, "the member was removed from the cluster");
             }
         }
     }

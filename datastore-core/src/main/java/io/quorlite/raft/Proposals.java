@@ -73,7 +73,7 @@ final class Proposals {
      */
     void proposeFor(byte[] request, PeerReply reply) {
         if (request.length <= Long.BYTES) {
-            reply.fail("a forwarded proposal without an entry");
+            reply.fail("the forwarded proposal contains no entry");
             return;
         }
         long term = ByteBuffer.wrap(request).getLong();
@@ -87,7 +87,7 @@ final class Proposals {
             reply.send(Answer.failed(
                     Outcome.REFUSED,
                     new ReplicationException(
-                            Kind.TOO_LARGE, entry.length + " bytes, the leader's limit is " + entryBytesMax)));
+                            Kind.TOO_LARGE, "the log entry has " + entry.length + " bytes, which exceeds the leader's limit of " + entryBytesMax)));
             return;
         }
         append(entry, term, new RemoteEnding(reply));
@@ -160,7 +160,7 @@ final class Proposals {
 
     private ReplicationException overloaded() {
         return new ReplicationException(
-                Kind.OVERLOADED, "proposals in flight: " + entriesMax + " entries or " + bytesMax + " bytes");
+                Kind.OVERLOADED, "too many proposals are in flight; the limit is " + entriesMax + " entries or " + bytesMax + " bytes");
     }
 
     private static ReplicationException notLeader(String detail) {

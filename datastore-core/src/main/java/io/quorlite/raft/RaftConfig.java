@@ -58,24 +58,24 @@ public record RaftConfig(
     public RaftConfig {
         initialMembers = List.copyOf(initialMembers);
         if (self.id() == 0) {
-            throw new IllegalArgumentException("member id 0 means none");
+            throw new IllegalArgumentException("the member ID must not be 0");
         }
         long selfCount =
                 initialMembers.stream().filter(m -> m.id() == self.id()).count();
         if (!initialMembers.isEmpty() && selfCount != 1) {
-            throw new IllegalArgumentException("member " + self.name() + " is not once among the initial members");
+            throw new IllegalArgumentException("member " + self.name() + " must appear exactly once among the initial members");
         }
         if (initialMembers.stream().mapToLong(Member::id).distinct().count() != initialMembers.size()) {
             throw new IllegalArgumentException("two initial members have the same id");
         }
         if (!networked && initialMembers.size() != 1) {
-            throw new IllegalArgumentException("without a network there are no other members than " + self.name());
+            throw new IllegalArgumentException("without peer networking, " + self.name() + " must be the only initial member");
         }
         if (electionTimeout.toMillis() < 50) {
-            throw new IllegalArgumentException("election timeout below 50 ms: " + electionTimeout);
+            throw new IllegalArgumentException("the election timeout must be at least 50 ms: " + electionTimeout);
         }
         if (logTailEntries < 0 || snapshotEntries < 1 || entryBytesMax < 1 || inFlightEntriesMax < 1) {
-            throw new IllegalArgumentException("limits must be positive");
+            throw new IllegalArgumentException("snapshotEntries, entryBytesMax and inFlightEntriesMax must be positive, and" + " logTailEntries must not be negative");
         }
     }
 

@@ -196,7 +196,7 @@ final class RaftMember {
             failures.started(cause -> timer.execute(() -> engine.fail(cause)));
             Throwable failure = failures.first();
             if (!initialised || failure != null) {
-                throw new IOException("the Raft engine did not start", failure);
+                throw new IOException("the Raft node failed to start", failure);
             }
             started = true;
             changes.start();
@@ -219,7 +219,7 @@ final class RaftMember {
         peers.addListener(new LeaderWatch(
                 config.self().id(), leadership, membership, peers, patience, timer, config.electionTimeout()));
         copies.serve(peers);
-        CopyReceiver copied = Objects.requireNonNull(receiver, "made with the transport");
+        CopyReceiver copied = Objects.requireNonNull(receiver, "the snapshot receiver must exist if there is a transport");
         copied.deleteLeftovers(copyOwner);
         NettyRpcServer rpc = new NettyRpcServer(peers, RPC_THREADS, suffrage(), copied);
         rpc.takeEntriesWhile(replica::hasRoom);
@@ -261,12 +261,12 @@ final class RaftMember {
     /** Stops this member if it was removed from the cluster. It learns that from its own log or from a peer. */
     private void watchForRemoval() {
         if (membership.selfRemoved()) {
-            removed("its log says so");
+            removed("the removal is recorded in its Raft log");
         } else if (transport != null) {
             transport.addListener(new PeerListener() {
                 @Override
                 public void removed(long byMemberId) {
-                    RaftMember.this.removed(MemberIds.text(byMemberId) + " says so");
+                    RaftMember.this.removed("reported by member " + MemberIds.text(byMemberId));
                 }
             });
         }
@@ -291,7 +291,7 @@ final class RaftMember {
         try {
             membership.introduced(from, introduction);
         } catch (IOException e) {
-            LOG.debug("{} introduced itself in a way this version does not know", MemberIds.text(from), e);
+            LOG.debug("cannot decode the address announcement from member {}", MemberIds.text(from), e);
         }
     }
 
@@ -333,7 +333,7 @@ final class RaftMember {
         Leadership.View view = leadership.view();
         if (receiver == null || view.leading() || view.leaderId() == 0) {
             return CompletableFuture.failedFuture(
-                    new ReplicationException(Kind.NO_LEADER, "there is no leader other than this member"));
+                    new ReplicationException(Kind.NO_LEADER, "cannot download a snapshot: no other member is known to be the leader"));
         }
         byte[] members = membership.registry().encoded();
         return receiver.fetch(new SnapshotUri(view.leaderId(), new byte[0], members), leastIndex, installation);
@@ -357,7 +357,7 @@ final class RaftMember {
         return transport == null || done.length <= transport.config().payloadBytesMax()
                 ? done
                 : Answer.failed(new ReplicationException(
-                        Kind.TOO_LARGE, "an answer of " + answer.length + " bytes is too long to be sent"));
+                        Kind.TOO_LARGE, "the response of " + answer.length + " bytes exceeds the size limit for messages between members"));
     }
 
     ReplicationStatus status() {
@@ -468,7 +468,7 @@ final class RaftMember {
                 long leftMillis = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
                 if (leftMillis <= 0) {
                     LOG.info(
-                            "{} stops without handing leadership over: {}",
+                            "{} is stopping without transferring leadership: {}",
                             config.self().name(),
                             obstacle);
                     return;
@@ -482,7 +482,7 @@ final class RaftMember {
                 TimeUnit.MILLISECONDS.sleep(HAND_OVER_PAUSE_MILLIS);
             }
         } catch (IllegalStateException e) {
-            LOG.debug("{} stopped meanwhile", config.self().name(), e);
+            LOG.debug("{} stopped during the leadership transfer", config.self().name(), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

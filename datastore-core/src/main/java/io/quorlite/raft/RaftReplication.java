@@ -94,7 +94,7 @@ public final class RaftReplication implements Replication {
 
     private RaftReplication(RaftConfig config, PeerTransportConfig transportConfig, RaftPorts ports) {
         if (transportConfig.memberId() != config.self().id() || transportConfig.clusterId() != config.clusterId()) {
-            throw new IllegalArgumentException("the transport's settings are of another member");
+            throw new IllegalArgumentException("the transport configuration belongs to another member or cluster");
         }
         this.config = config;
         this.transportConfig = transportConfig;
@@ -104,7 +104,7 @@ public final class RaftReplication implements Replication {
     @Override
     public synchronized void start(Replica replica) throws IOException {
         if (member != null || closed) {
-            throw new IllegalStateException("started before");
+            throw new IllegalStateException("Raft replication has already been started or closed");
         }
         prepareDirectories();
         member = begin(replica);
@@ -187,17 +187,11 @@ public final class RaftReplication implements Replication {
             throws CorruptLogException {
         long applied = replica.appliedIndex();
         if (applied < recordIndex) {
-            throw new CorruptLogException("the database has applied " + applied + " entries, but the log is cut up to "
-                    + recordIndex + ": the database was replaced or lost, rebuild this member from its peers");
+            throw new CorruptLogException("the database has applied index " + applied + ", but the Raft log is compacted up to index " + recordIndex + ": the database was replaced or lost; rebuild this member from its peers");
         }
         boolean lostVotes = config.networked() && term == 0;
         if (applied > 0 && (lostVotes || (alone && applied > Math.max(lastIndex, recordIndex)))) {
-            throw new CorruptLogException("the database has applied " + applied + " entries, but the log ends at "
-                    + lastIndex + " in term " + term + ": the log was replaced or lost, "
-                    + (alone
-                            ? "and nobody else has it. To go on with what the database has: node-agent recover"
-                                    + " force-single"
-                            : "rebuild this member from its peers"));
+            throw new CorruptLogException("the database has applied index " + applied + ", but the Raft log ends at index " + lastIndex + " in term " + term + ": the log was replaced or lost; " + (alone ? "no other voter has a copy of it. To continue with the data in the database, run:" + " node-agent recover force-single" : "rebuild this member from its peers"));
         }
     }
 
@@ -227,14 +221,14 @@ public final class RaftReplication implements Replication {
     @Override
     public void propose(byte[] entry, ProposalListener listener) {
         if (entry.length == 0 || MemberRegistry.isEntry(entry)) {
-            throw new IllegalArgumentException("an entry of the log's own kind");
+            throw new IllegalArgumentException("cannot propose an empty entry or a member registry entry: both are reserved for the Raft layer");
         }
         RaftMember running = member;
         if (running == null || running.failed()) {
             listener.refused(stopped());
         } else if (entry.length > config.entryBytesMax()) {
             listener.refused(new ReplicationException(
-                    Kind.TOO_LARGE, entry.length + " bytes, the limit is " + config.entryBytesMax()));
+                    Kind.TOO_LARGE, "the log entry has " + entry.length + " bytes, which exceeds the limit of " + config.entryBytesMax()));
         } else {
             running.proposals().propose(entry, listener);
         }
@@ -333,7 +327,7 @@ public final class RaftReplication implements Replication {
         }
         if (!config.networked()) {
             return CompletableFuture.failedFuture(
-                    new ReplicationException(Kind.MEMBERSHIP, "this member was started without an address for others"));
+                    new ReplicationException(Kind.MEMBERSHIP, "cannot change the membership: this member was started without a peer address"));
         }
         return running.changes().change(change);
     }
@@ -360,7 +354,7 @@ public final class RaftReplication implements Replication {
         RaftMember running = member;
         Replica driven = replica;
         if (closed || running == null || driven == null) {
-            throw new IOException("not running");
+            throw new IOException("cannot restart the Raft node: it is not running");
         }
         running.close();
         meanwhile.run();
@@ -409,6 +403,6 @@ public final class RaftReplication implements Replication {
     }
 
     private static ReplicationException stopped() {
-        return new ReplicationException(Kind.STOPPED, "not running");
+        return new ReplicationException(Kind.STOPPED, "the Raft node is not running");
     }
 }

@@ -67,7 +67,7 @@ final class ReadBarriers {
      */
     void answer(byte[] question, PeerReply reply) {
         if (question.length != Long.BYTES) {
-            reply.fail("a barrier question of " + question.length + " bytes");
+            reply.fail("malformed ReadIndex request of " + question.length + " bytes");
             return;
         }
         long term = ByteBuffer.wrap(question).getLong();
@@ -136,7 +136,7 @@ final class ReadBarriers {
 
         void setDeadline() {
             ScheduledFuture<?> deadline = timer.schedule(
-                    () -> fail(Kind.TIMEOUT, "no majority confirmed leadership in " + timeout.toMillis() + " ms"),
+                    () -> fail(Kind.TIMEOUT, "no quorum confirmed the leadership within " + timeout.toMillis() + " ms"),
                     timeout.toMillis(),
                     TimeUnit.MILLISECONDS);
             var unused = result.whenComplete((index, error) -> deadline.cancel(false));
@@ -146,7 +146,7 @@ final class ReadBarriers {
         public void run() {
             Leadership.View view = leadership.view();
             if (!view.leading() || view.term() != term) {
-                fail(Kind.LEADER_CHANGED, "led in term " + term + " no more");
+                fail(Kind.LEADER_CHANGED, "the leader of term " + term + " has lost its leadership");
             } else if (!view.ready()) {
                 again();
             } else if (membersChanging.getAsBoolean()) {
@@ -171,7 +171,7 @@ final class ReadBarriers {
             if (view.ready() && view.term() == term) {
                 result.complete(index);
             } else {
-                fail(Kind.LEADER_CHANGED, "led in term " + term + " no more");
+                fail(Kind.LEADER_CHANGED, "the leader of term " + term + " has lost its leadership");
             }
         }
 

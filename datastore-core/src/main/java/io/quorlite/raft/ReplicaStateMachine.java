@@ -89,7 +89,7 @@ final class ReplicaStateMachine implements StateMachine {
     public void onApply(Iterator entries) {
         try {
             if (failures.failed()) {
-                throw new IllegalStateException("stopped by an earlier failure");
+                throw new IllegalStateException("cannot apply log entries after an earlier fatal error");
             }
             log.skipApplied();
             long last = 0;
@@ -106,7 +106,7 @@ final class ReplicaStateMachine implements StateMachine {
             applied(last);
         } catch (Throwable t) { // the state no longer matches the log, so never continue
             failures.fatal(t);
-            throw new IllegalStateException("applying failed", t);
+            throw new IllegalStateException("failed to apply committed log entries", t);
         }
     }
 
@@ -120,8 +120,7 @@ final class ReplicaStateMachine implements StateMachine {
             data = new byte[0]; // the replica sees an empty entry, like a leader's first entry
         }
         if (index == replica.appliedIndex() && entries.getTerm() != replica.appliedTerm()) {
-            throw new CorruptLogException("the database has applied entry " + index + " of term "
-                    + replica.appliedTerm() + ", the log has it in term " + entries.getTerm());
+            throw new CorruptLogException("the database does not match the Raft log: it has applied entry " + index + " with term " + replica.appliedTerm() + ", but the log has that entry with term " + entries.getTerm());
         }
         if (index > replica.completeIndex()) {
             batch.add(new CommittedEntry(index, entries.getTerm(), data));
@@ -274,9 +273,7 @@ final class ReplicaStateMachine implements StateMachine {
 
     private void requireDurable(SnapshotMeta meta) throws IOException {
         if (replica.appliedIndex() < meta.getLastIncludedIndex()) {
-            throw new CorruptLogException("the database has applied " + replica.appliedIndex()
-                    + " entries, but the log is cut up to " + meta.getLastIncludedIndex()
-                    + ": the database was replaced or lost, rebuild this member from its peers");
+            throw new CorruptLogException("the database has applied index " + replica.appliedIndex() + ", but the Raft log is compacted up to index " + meta.getLastIncludedIndex() + ": the database was replaced or lost; rebuild this member from its peers");
         }
         if (meta.getLastIncludedIndex() > store.lastIndex()) { // installed just now
             replica.awaitDone(meta.getLastIncludedIndex());

@@ -59,12 +59,12 @@ final class SnapshotRecord {
             throw new CorruptLogException("not a snapshot record of version " + VERSION + ": " + file);
         }
         if (in.getInt(bytes.length - CRC_BYTES) != Crc.of(bytes, 0, bytes.length - CRC_BYTES)) {
-            throw new CorruptLogException("wrong checksum in " + file);
+            throw new CorruptLogException("the snapshot record " + file + " is corrupt: its checksum does not match");
         }
         try {
             return SnapshotMeta.parseFrom(Arrays.copyOfRange(bytes, HEADER_BYTES, bytes.length - CRC_BYTES));
         } catch (InvalidProtocolBufferException e) {
-            throw new CorruptLogException("unreadable members in " + file + ": " + e.getMessage());
+            throw new CorruptLogException("cannot parse the snapshot record " + file + ": " + e.getMessage());
         }
     }
 }

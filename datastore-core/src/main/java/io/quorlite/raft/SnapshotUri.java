@@ -26,7 +26,7 @@ record SnapshotUri(long source, byte[] record, byte[] members) {
     static SnapshotUri parse(String uri) {
         String[] parts = uri.split(":", -1);
         if (!uri.startsWith(SCHEME) || parts.length < 4) {
-            throw new IllegalArgumentException("not a snapshot's URI: '" + uri + "'");
+            throw new IllegalArgumentException("malformed snapshot URI: '" + uri + "'");
         }
         return new SnapshotUri(
                 MemberIds.parse(parts[1]),

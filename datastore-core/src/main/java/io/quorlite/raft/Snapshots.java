@@ -105,7 +105,7 @@ final class Snapshots {
                 done.run(makeDurable(index));
             } catch (IOException | RuntimeException e) {
                 failures.fatal(e);
-                done.run(new Status(RaftError.EIO, "cannot make the database durable: %s", e));
+                done.run(new Status(RaftError.EIO, "cannot sync the database to disk: %s", e));
             }
         });
     }
@@ -115,13 +115,13 @@ final class Snapshots {
         long durable = replica.persist();
         log.durablyApplied(durable);
         if (durable < index) {
-            return new Status(RaftError.EAGAIN, "the database is durable up to %d, not %d", durable, index);
+            return new Status(RaftError.EAGAIN, "the database is durable only up to index %d, but the snapshot needs index %d", durable, index);
         }
         // A leader may have applied entries that its own log is still writing. A record past the end of the log would
         // prevent a restart.
         for (long waited = 0; log.durableLastIndex() < index; waited += POLL_MILLIS) {
             if (waited > LOG_SYNC_MILLIS_MAX || failures.failed()) {
-                return new Status(RaftError.EAGAIN, "the log has not reached %d", index);
+                return new Status(RaftError.EAGAIN, "the Raft log is not yet durable up to index %d", index);
             }
             sleep();
         }
@@ -189,7 +189,7 @@ final class Snapshots {
         for (long waited = 0; log.getFirstLogIndex() < firstIndex; waited += POLL_MILLIS) {
             if (waited > CUT_MILLIS_MAX || failures.failed()) {
                 done.completeExceptionally(
-                        new ReplicationException(Kind.TIMEOUT, "the log was not cut up to " + firstIndex));
+                        new ReplicationException(Kind.TIMEOUT, "timed out or failed while compacting the Raft log up to index " + firstIndex));
                 return;
             }
             sleep();
@@ -199,7 +199,7 @@ final class Snapshots {
 
     private static ReplicationException failure(Status status) {
         Kind kind = status.getRaftError() == RaftError.EBUSY ? Kind.OVERLOADED : Kind.STOPPED;
-        return new ReplicationException(kind, "no snapshot: " + status.getErrorMsg());
+        return new ReplicationException(kind, "cannot take a snapshot to compact the Raft log: " + status.getErrorMsg());
     }
 
     private static void sleep() {

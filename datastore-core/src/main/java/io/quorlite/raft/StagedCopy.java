@@ -80,7 +80,7 @@ class StagedCopy {
         long free = freeBytes(staging);
         if (free < length - here + length / FREE_SHARE) {
             throw new IOException(
-                    "a database of " + length + " bytes does not fit on the disk, where " + free + " bytes are free");
+                    "not enough disk space for a snapshot of " + length + " bytes: " + free + " bytes are free");
         }
     }
 

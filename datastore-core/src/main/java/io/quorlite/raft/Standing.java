@@ -26,7 +26,7 @@ enum Standing {
 
     static Standing of(int ordinal) {
         if (ordinal < 0 || ordinal >= values().length) {
-            throw new IllegalArgumentException("not a standing: " + ordinal);
+            throw new IllegalArgumentException("unknown membership state: " + ordinal);
         }
         return values()[ordinal];
     }

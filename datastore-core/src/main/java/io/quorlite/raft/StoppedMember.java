@@ -85,7 +85,7 @@ public final class StoppedMember {
             for (long each = Math.max(index + 1, opened.log.getFirstLogIndex()); each <= last; each++) {
                 LogEntry entry = opened.log.getEntry(each);
                 if (entry == null) {
-                    throw new IOException("the log in " + directory + " has no entry " + each);
+                    throw new IOException("the Raft log in " + directory + " has no entry at index " + each);
                 }
                 ByteBuffer data = entry.getData();
                 if (entry.getType() == EntryType.ENTRY_TYPE_DATA && data != null && data.hasRemaining()) {
@@ -152,7 +152,7 @@ public final class StoppedMember {
 
     private static void require(boolean done, AtomicReference<@Nullable Throwable> failure) throws IOException {
         if (!done) {
-            throw new IOException("log or vote could not be written", failure.get());
+            throw new IOException("cannot write the Raft log or the vote file", failure.get());
         }
     }
 
@@ -217,7 +217,7 @@ public final class StoppedMember {
             options.setConfigurationManager(found);
             options.setLogEntryCodecFactory(LogEntryV2CodecFactory.getInstance());
             if (!log.init(options)) {
-                throw new IOException("the log in " + directory + " cannot be read");
+                throw new IOException("cannot read the Raft log in " + directory);
             }
             ConfigurationEntry newest = found.getLastConfiguration();
             if (!newest.isEmpty()) {

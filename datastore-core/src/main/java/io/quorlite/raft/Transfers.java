@@ -50,14 +50,14 @@ final class Transfers {
         // SOFAJRaft becomes the leader before the apply thread reports it. That late report would look like a failed
         // transfer.
         if (!node.isLeader() || !leadership.view().leading()) {
-            return failed("only the leader can hand over");
+            return failed("only the leader can transfer leadership");
         }
         long successor = memberId == 0 ? progress.successor(membership.current().listPeers()) : memberId;
         if (successor == 0) {
-            return refused("there is no other voter that answers");
+            return refused("cannot transfer leadership: no other voter is responding");
         }
         if (!progress.alive(successor)) {
-            return refused("member " + MemberIds.text(successor) + " does not answer");
+            return refused("cannot transfer leadership: member " + MemberIds.text(successor) + " is not responding");
         }
         return start(successor);
     }
@@ -68,7 +68,7 @@ final class Transfers {
         }
         CompletableFuture<Void> result = new CompletableFuture<>();
         if (!pending.compareAndSet(null, result)) {
-            return failed("a transfer is under way");
+            return failed("another leadership transfer is in progress");
         }
         result.whenComplete((done, error) -> pending.compareAndSet(result, null));
         Status status = node.transferLeadershipTo(PeerIds.of(memberId));
@@ -78,7 +78,7 @@ final class Transfers {
         }
         timer.schedule(
                 () -> result.completeExceptionally(
-                        new ReplicationException(Kind.TIMEOUT, "leadership was not taken over")),
+                        new ReplicationException(Kind.TIMEOUT, "the leadership transfer timed out after " + timeout.toMillis() + " ms")),
                 timeout.toMillis(),
                 TimeUnit.MILLISECONDS);
         return result;
@@ -90,7 +90,7 @@ final class Transfers {
             return;
         }
         if (view.leaderId() == selfId) {
-            waiting.completeExceptionally(new ReplicationException(Kind.TIMEOUT, "leadership came back"));
+            waiting.completeExceptionally(new ReplicationException(Kind.TIMEOUT, "the leadership transfer failed: the previous leader is the leader again"));
         } else {
             waiting.complete(null);
         }

@@ -28,7 +28,7 @@ public record MemberAttributes(
         boolean stopping) {
     public MemberAttributes {
         if (failureDomain.indexOf('\n') >= 0) {
-            throw new IllegalArgumentException("a failure domain of several lines: " + Bytes.utf8(failureDomain));
+            throw new IllegalArgumentException("a failure domain must not contain a line break: " + Bytes.utf8(failureDomain));
         }
     }
 
@@ -88,7 +88,7 @@ public record MemberAttributes(
         for (String line : text.split("\n")) {
             int equals = line.indexOf('=');
             if (equals < 0) {
-                throw new IllegalArgumentException("not an attribute: '" + line + "'");
+                throw new IllegalArgumentException("malformed member attribute, expected name=value: '" + line + "'");
             }
             fields.put(line.substring(0, equals), line.substring(equals + 1));
         }

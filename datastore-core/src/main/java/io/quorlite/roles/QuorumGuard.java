@@ -20,7 +20,7 @@ public final class QuorumGuard {
         /** The member is stopped temporarily and remains a voter. */
         STOP("stopping", true),
         /** The other members reject the member's connections, but it counts as a voter until it is removed. */
-        SHUT_OUT("shutting out", true);
+        SHUT_OUT("revoking the certificates of", true);
 
         private final String verb;
         private final boolean counted;
@@ -81,30 +81,26 @@ public final class QuorumGuard {
         return members.size() == 1
                 ? "Refused: " + name + " holds the only copy of the data; " + action.verb
                         + " it would delete the cluster. To wipe it: node-agent reset"
-                : "Refused: " + name + " is the only voter; " + action.verb
-                        + " it would leave nobody to decide. Wait until another node votes, or promote one first.";
+                : "Refused: " + name + " is the only voter; " + action.verb + " it would leave the cluster without voters. Wait until another node is promoted, or" + " promote one first.";
     }
 
     private String wouldLoseQuorum(Action action, long memberId, long alive, int needed, List<RoleMember> others) {
         return String.format(
                 Locale.ROOT,
-                "Refused: %s %s would leave %d of %d needed voters alive. %s"
-                        + " To override: --force (may lose quorum).",
+                "Refused: %s %s would leave %d of the %d healthy voters needed for a quorum. %s" + " To override: --force (may lose quorum).",
                 action.verb,
                 names.apply(memberId),
                 alive,
                 needed,
                 action == Action.SHUT_OUT && refusal(Action.REMOVE, memberId).isEmpty()
-                        ? "Remove it instead, which shuts it out, too: node-agent remove-node " + names.apply(memberId)
-                                + "."
+                        ? "Remove the node instead, which also rejects its connections: node-agent remove-node " + names.apply(memberId) + "."
                         : wayBack(others) + " or add a node first.");
     }
 
     private String withoutMajority(List<RoleMember> voters) {
         return String.format(
                 Locale.ROOT,
-                "Refused: %d of %d needed voters are alive, so that no change of members can be decided. %s or see:"
-                        + " node-agent recover force-single",
+                "Refused: the cluster has %d of the %d healthy voters needed for a quorum, so no" + " membership change can be committed. %s or see: node-agent recover force-single",
                 alive(voters),
                 voters.size() / 2 + 1,
                 wayBack(voters));
@@ -116,7 +112,7 @@ public final class QuorumGuard {
         String lagging =
                 named(voters.stream().filter(m -> m.online() && !m.caughtUp()).toList());
         if (!offline.isEmpty()) {
-            return "Bring " + offline + " back,";
+            return "Bring " + offline + " back online,";
         }
         return lagging.isEmpty() ? "Promote a node" : "Wait for " + lagging + " to catch up,";
     }

@@ -115,7 +115,7 @@ public final class RolePlanner {
                 .orElse(null);
         return best == null
                 ? null
-                : promote(best, unfit, fitVoters.size() + " of " + votersWanted + " wanted voters are at hand");
+                : promote(best, unfit, "only " + fitVoters.size() + " of the target of " + votersWanted + " voters are available");
     }
 
     /** Demotes a surplus voter, starting with those that are offline, draining or pinned to another role. */
@@ -125,7 +125,7 @@ public final class RolePlanner {
             return unfit;
         }
         RoleMember dispensable = fitVoters.size() > votersWanted ? mostDispensable(null) : null;
-        return dispensable == null ? null : demote(dispensable, votersWanted + " voters are wanted");
+        return dispensable == null ? null : demote(dispensable, "the cluster has more voters than the target of " + votersWanted);
     }
 
     private @Nullable RoleChange demoteUnfit(Predicate<RoleMember> among) {
@@ -144,7 +144,7 @@ public final class RolePlanner {
         RoleMember dispensable = mostDispensable(wished);
         return wished == null || dispensable == null
                 ? null
-                : promote(wished, dispensable, "an operator wants it to vote");
+                : promote(wished, dispensable, "an operator pinned it to the voter role");
     }
 
     /**
@@ -158,7 +158,7 @@ public final class RolePlanner {
             return null;
         }
         String crowded = dispensable.failureDomain();
-        return promote(best, dispensable, "there are voters enough in failure domain '" + crowded + "'");
+        return promote(best, dispensable, "failure domain '" + crowded + "' has a disproportionate share of the voters");
     }
 
     /**
@@ -172,7 +172,7 @@ public final class RolePlanner {
         }
         return successorOf == null
                 ? null
-                : demote(successorOf, "there are " + VOTERS_MAX + " voters, and another one is to vote");
+                : demote(successorOf, "the cluster has the maximum of " + VOTERS_MAX + " voters, and another node is to be promoted");
     }
 
     private RoleChange demote(RoleMember voter, String reason) {
@@ -212,7 +212,7 @@ public final class RolePlanner {
         if (unfit.draining()) {
             return "it is draining or stopping";
         }
-        return unfit.online() ? "an operator wants it not to vote" : "it is offline, and there are voters enough";
+        return unfit.online() ? "an operator pinned it to a non-voter role" : "it is offline, and enough other voters are available";
     }
 
     private int votersWanted() {
@@ -246,7 +246,7 @@ public final class RolePlanner {
                 .filter(m -> m.wish() == Role.STANDBY && m.role() == Role.SPARE
                         || m.wish() == Role.SPARE && m.role() == Role.STANDBY)
                 .findFirst()
-                .map(m -> new RoleChange(m.id(), wishOf(m), "an operator wants it"))
+                .map(m -> new RoleChange(m.id(), wishOf(m), "an operator pinned it to this role"))
                 .orElse(null);
     }
 
@@ -259,7 +259,7 @@ public final class RolePlanner {
                 .map(m -> new RoleChange(
                         m.id(),
                         Role.STANDBY,
-                        fitStandbys().size() + " of " + targets.standbys() + " wanted standbys are at hand"))
+                        "only " + fitStandbys().size() + " of the target of " + targets.standbys() + " standbys are available"))
                 .orElse(null);
     }
 
@@ -272,7 +272,7 @@ public final class RolePlanner {
                 .max(Comparator.comparing((RoleMember m) -> !fit.contains(m))
                         .thenComparing(m -> byDomain.getOrDefault(m.failureDomain(), 0))
                         .thenComparing(LIGHTEST_FIRST))
-                .map(m -> new RoleChange(m.id(), Role.SPARE, targets.standbys() + " standbys are at hand without it"))
+                .map(m -> new RoleChange(m.id(), Role.SPARE, "the target of " + targets.standbys() + " standbys is met without it"))
                 .orElse(null);
     }
 

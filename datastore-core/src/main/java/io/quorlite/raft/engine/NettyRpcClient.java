@@ -154,17 +154,16 @@ final class NettyRpcClient implements RpcClient {
     private void call(
             Endpoint endpoint, Object request, long timeoutMillis, Sink<Message> answered, Sink<Throwable> failed) {
         if (!(request instanceof Message message)) {
-            throw new IllegalArgumentException("not a message of the engine: " + request);
+            throw new IllegalArgumentException("the request is not a SOFAJRaft protobuf message: " + request);
         }
         EngineMessage kind = EngineMessage.of(message);
         if (kind == null) {
-            throw new IllegalArgumentException("not sent between members: "
-                    + message.getDescriptorForType().getFullName());
+            throw new IllegalArgumentException("unsupported message type for an RPC between members: " + message.getDescriptorForType().getFullName());
         }
         if (options != null && message instanceof AppendEntriesRequest append && options.isOver(append.getTerm())) {
             // A deposed leader's replicator may still finish its current request. It may have read entries that the new
             // leader wrote over this log, or applied the new leader's commit index to its own entries.
-            failed.take(new RemotingException("it leads no more in term " + append.getTerm()));
+            failed.take(new RemotingException("AppendEntries was not sent: this member is no longer the leader of term " + append.getTerm()));
             return;
         }
         long timeoutNanos = options == null
@@ -251,7 +250,7 @@ final class NettyRpcClient implements RpcClient {
     private PeerTransport transport() {
         PeerTransport initialised = transport;
         if (initialised == null) {
-            throw new IllegalStateException("the client is not initialised");
+            throw new IllegalStateException("the RPC client is not initialised");
         }
         return initialised;
     }

@@ -156,7 +156,7 @@ public final class NettyRpcServer implements RpcServer {
     public void registerProcessor(RpcProcessor<?> processor) {
         EngineMessage kind = EngineMessage.ofJavaClass(processor.interest());
         if (kind == null) {
-            LOG.debug("{} is not served", processor.interest());
+            LOG.debug("ignoring the processor for the unsupported request type {}", processor.interest());
             return;
         }
         @SuppressWarnings("unchecked") // the processor declared interest in requests of this class
@@ -173,7 +173,7 @@ public final class NettyRpcServer implements RpcServer {
         try {
             message = ProtoBody.parseRequest(kind, payload);
         } catch (InvalidProtocolBufferException e) {
-            request.disconnect("it sent a request that is no " + kind.protoName());
+            request.disconnect("the peer sent a malformed " + kind.protoName());
             return;
         }
         if (message instanceof RequestVoteRequest vote
@@ -193,7 +193,7 @@ public final class NettyRpcServer implements RpcServer {
             return;
         }
         if (message instanceof AppendEntriesRequest append && hasLaterEntries(append)) {
-            request.fail("entries of a later term than that of who leads with them");
+            request.fail("the AppendEntries request contains entries from a later term than the sender's");
             return;
         }
         if (message instanceof InstallSnapshotRequest install) {

@@ -110,7 +110,7 @@ final class PeerContexts implements PeerListener {
                 }
             }
             if (stalled) {
-                LOG.warn("answers to {} do not leave; its connection is begun anew", MemberIds.text(memberId));
+                LOG.warn("responses to member {} have stalled; resetting its connection", MemberIds.text(memberId));
                 transport.runBeside(() -> drop(memberId));
                 close();
             }
@@ -140,7 +140,7 @@ final class PeerContexts implements PeerListener {
         /** Closes the socket. SOFAJRaft calls this if too many responses are queued behind an earlier one. */
         @Override
         public void close() {
-            transport.disconnectInbound(memberId, "the engine gave it up");
+            transport.disconnectInbound(memberId, "too many responses were queued, or responses had stalled");
         }
     }
 }

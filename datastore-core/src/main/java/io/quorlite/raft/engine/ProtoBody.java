@@ -55,7 +55,7 @@ final class ProtoBody implements FrameBody {
             stream.checkNoSpaceLeft();
         } catch (IOException e) {
             throw new UncheckedIOException(
-                    "serialise " + message.getDescriptorForType().getFullName(), e);
+                    "cannot serialise " + message.getDescriptorForType().getFullName(), e);
         }
         out.writerIndex(start + messageBytes);
     }

@@ -106,13 +106,13 @@ public final class QuorliteNodeOptions extends NodeOptions {
         requireText("logUri", getLogUri());
         requireText("raftMetaUri", getRaftMetaUri());
         if (getFsm() == null) {
-            throw new IllegalArgumentException("no state machine");
+            throw new IllegalArgumentException("the SOFAJRaft node options specify no state machine");
         }
     }
 
     private static void requireText(String name, @Nullable String text) {
         if (text == null || text.isBlank()) {
-            throw new IllegalArgumentException("blank " + name);
+            throw new IllegalArgumentException("the SOFAJRaft node option " + name + " must not be blank");
         }
     }
 }

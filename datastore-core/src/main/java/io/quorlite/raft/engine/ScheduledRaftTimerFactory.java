@@ -152,7 +152,7 @@ public final class ScheduledRaftTimerFactory implements RaftTimerFactory {
             try {
                 task.run(this);
             } catch (Exception e) {
-                LOG.error("a timer task of the engine failed", e);
+                LOG.error("a SOFAJRaft timer task failed", e);
             }
         }
 

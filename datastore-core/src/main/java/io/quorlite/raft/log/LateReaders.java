@@ -91,7 +91,7 @@ final class LateReaders {
     /** Waits for late readers before a truncation or reset, which cannot be deferred. Gives up after 10 seconds. */
     void awaitLast() {
         if (!awaitPassed(TRUNCATION_WAIT_MILLIS_MAX)) {
-            log.warn("a reader of the log hangs, and what it reads goes");
+            log.warn("timed out waiting for a thread that is reading the Raft log; truncating the log anyway");
         }
     }
 

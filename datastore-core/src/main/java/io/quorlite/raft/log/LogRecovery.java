@@ -52,7 +52,7 @@ final class LogRecovery {
         disk.createDirectories(directory);
         List<String> names = segmentNames(disk, directory);
         if (!names.isEmpty() && !LogState.exists(disk, directory)) {
-            throw new CorruptLogException(directory + " has segments but no state file");
+            throw new CorruptLogException("the Raft log in " + directory + " has segments but no state file");
         }
         LogState state = LogState.open(disk, directory);
         LogRecovery recovery = new LogRecovery(disk, directory, options, writer, state);
@@ -120,15 +120,14 @@ final class LogRecovery {
     private void requireNewestSegment() throws IOException {
         long newest = state.value().newestSegment();
         if (newest != 0 && segments.stream().noneMatch(segment -> segment.firstIndex() == newest)) {
-            throw new CorruptLogException(directory + " lacks the segment that starts at index " + newest);
+            throw new CorruptLogException("the Raft log in " + directory + " lacks the segment that starts at index " + newest);
         }
     }
 
     private void readSegments() throws IOException {
         long firstIndex = state.value().firstIndex();
         if (!segments.isEmpty() && segments.getFirst().firstIndex() > firstIndex) {
-            throw new CorruptLogException(directory + " lacks the entries from index " + firstIndex + " to "
-                    + (segments.getFirst().firstIndex() - 1));
+            throw new CorruptLogException("the Raft log in " + directory + " lacks the entries from index " + firstIndex + " to " + (segments.getFirst().firstIndex() - 1));
         }
         List<Segment> inOrder = List.copyOf(segments);
         for (int i = 0; i + 1 < inOrder.size(); i++) {
@@ -148,7 +147,7 @@ final class LogRecovery {
     private void readTo(Segment segment, long lastIndex) throws IOException {
         readRecords(segment, segment.scanner(), lastIndex);
         if (segment.lastIndex() < lastIndex) {
-            throw damage(segment, "records up to index " + lastIndex + " were durable");
+            throw damage(segment, "the record is invalid, although the records up to index " + lastIndex + " had been synced");
         }
         segment.force();
     }
@@ -166,11 +165,11 @@ final class LogRecovery {
         int lastAppend = readRecords(segment, scanner, Long.MAX_VALUE);
         SegmentScanner.Tail tail = scanner.tail(segment.end(), segment.lastIndex());
         if (tail.proof() >= 0) {
-            throw damage(segment, "the record at offset " + tail.proof() + " proves that it was durable");
+            throw damage(segment, "the record is invalid, and the later record at offset " + tail.proof() + " shows that it had been synced, so this is not a torn write");
         }
         if (!tail.clean()) {
             log.info(
-                    "cut a torn append from {} at offset {} behind index {}",
+                    "discarded a torn write at the end of the Raft log segment {}, at offset {} after index {}",
                     segment.path(),
                     segment.end(),
                     segment.lastIndex());
@@ -201,7 +200,7 @@ final class LogRecovery {
             if (record.index() != segment.lastIndex() + 1
                     || record.term() < terms.last()
                     || record.syncedOffset() > offset) {
-                throw damage(segment, "a valid record of index " + record.index() + ", term " + record.term());
+                throw damage(segment, "found an out-of-sequence record with index " + record.index() + " and term " + record.term());
             }
             if (record.entryType() == EntryType.ENTRY_TYPE_CONFIGURATION_VALUE
                     && record.index() >= state.value().firstIndex()) {
@@ -226,8 +225,7 @@ final class LogRecovery {
     }
 
     private static CorruptLogException damage(Segment segment, String why) {
-        return new CorruptLogException(segment.path() + " is damaged at offset " + segment.end() + ", index "
-                + (segment.lastIndex() + 1) + ": " + why);
+        return new CorruptLogException("the Raft log segment " + segment.path() + " is corrupt at offset " + segment.end() + ", index " + (segment.lastIndex() + 1) + ": " + why);
     }
 
     private void closeQuietly() {
@@ -241,7 +239,7 @@ final class LogRecovery {
         try {
             file.close();
         } catch (IOException e) {
-            log.warn("cannot close a file of the log", e);
+            log.warn("cannot close a Raft log file", e);
         }
     }
 }

@@ -37,7 +37,7 @@ final class LogState implements Closeable {
 
         private static Value decode(byte[] payload, Path path) throws CorruptLogException {
             if (payload.length != 24) {
-                throw new CorruptLogException(path + " holds " + payload.length + " bytes and not the state of a log");
+                throw new CorruptLogException("the Raft log state file " + path + " is corrupt: its payload has " + payload.length + " bytes, expected 24");
             }
             ByteBuffer fields = ByteBuffer.wrap(payload);
             return new Value(fields.getLong(), fields.getLong(), fields.getLong());

@@ -115,7 +115,7 @@ final class SegmentScanner {
             window.limit((int) Math.min(WINDOW_BYTES, size - offset));
             windowAt = offset;
             if (file.read(window, offset) < window.limit()) {
-                throw new IOException("file became shorter while it was read");
+                throw new IOException("a Raft log segment was truncated while it was being read");
             }
         }
         return (int) (offset - windowAt);

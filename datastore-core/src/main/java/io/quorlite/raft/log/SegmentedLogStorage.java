@@ -292,7 +292,7 @@ public final class SegmentedLogStorage implements LogStorage {
             index++;
             if (entry.getId().getIndex() != index || entry.getId().getTerm() < term) {
                 throw new IllegalStateException(
-                        "entry " + entry.getId() + " where index " + index + " and a term from " + term + " on belong");
+                        "cannot append entry " + entry.getId() + " to the Raft log: expected index " + index + " and a term of at least " + term);
             }
             term = entry.getId().getTerm();
         }
@@ -391,7 +391,7 @@ public final class SegmentedLogStorage implements LogStorage {
             return change(() -> {
                 if (lastIndexKept < firstIndex - 1) {
                     throw new IllegalStateException(
-                            "truncation to " + lastIndexKept + ", before the log, which starts at " + firstIndex);
+                            "cannot truncate the Raft log to index " + lastIndexKept + ": it starts at index " + firstIndex);
                 }
                 if (lastIndexKept == firstIndex - 1) {
                     makeEmpty(firstIndex);
@@ -433,7 +433,7 @@ public final class SegmentedLogStorage implements LogStorage {
     @Override
     public boolean reset(long nextIndex) {
         if (nextIndex <= 0) {
-            throw new IllegalArgumentException("nextIndex: " + nextIndex);
+            throw new IllegalArgumentException("nextIndex must be positive: " + nextIndex);
         }
         synchronized (changing) {
             return change(() -> makeEmpty(nextIndex));
@@ -481,7 +481,7 @@ public final class SegmentedLogStorage implements LogStorage {
                 closed = true;
                 closeFiles();
             } catch (IOException e) {
-                log.warn("cannot close the log in {}", directory, e);
+                log.warn("cannot close the Raft log in {}", directory, e);
             } finally {
                 lock.writeLock().unlock();
             }
@@ -530,7 +530,7 @@ public final class SegmentedLogStorage implements LogStorage {
             failure = cause;
         }
         // the callback reports the details
-        log.error("the log in {} failed and stops: {}", directory, cause.toString());
+        log.error("the Raft log in {} failed and accepts no further writes: {}", directory, cause.toString());
         onFailure.accept(cause);
     }
 }

@@ -48,7 +48,7 @@ public final class VoteStore implements RaftMetaStorage {
         this.onFailure = onFailure;
         ByteBuffer payload = ByteBuffer.wrap(file.payload());
         if (payload.remaining() < 12) {
-            throw new CorruptLogException(path + " holds no vote");
+            throw new CorruptLogException("the vote file " + path + " is corrupt: its payload is too short for a term and a vote");
         }
         this.term = payload.getLong();
         this.votedFor = decodePeer(payload);
@@ -127,11 +127,11 @@ public final class VoteStore implements RaftMetaStorage {
 
     private void requireLawful(long newTerm, PeerId peer) {
         if (newTerm < term) {
-            throw new IllegalStateException("term would go back from " + term + " to " + newTerm);
+            throw new IllegalStateException("the Raft term must not decrease from " + term + " to " + newTerm);
         }
         if (newTerm == term && !votedFor.isEmpty() && !votedFor.equals(peer)) {
             throw new IllegalStateException(
-                    "vote would change within term " + term + " from " + votedFor + " to " + peer);
+                    "the vote must not change within term " + term + " from " + votedFor + " to " + peer);
         }
     }
 
@@ -158,7 +158,7 @@ public final class VoteStore implements RaftMetaStorage {
         payload.get(name);
         PeerId peer = PeerId.emptyPeer();
         if (name.length > 0 && !peer.parse(new String(name, UTF_8))) {
-            throw new CorruptLogException(path + " holds a vote for what is no peer");
+            throw new CorruptLogException("the vote file " + path + " is corrupt: it contains an invalid peer ID");
         }
         return peer;
     }

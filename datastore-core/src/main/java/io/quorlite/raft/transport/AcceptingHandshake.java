@@ -51,7 +51,7 @@ final class AcceptingHandshake extends ByteToMessageDecoder {
                 .schedule(
                         () -> {
                             if (!over) {
-                                refuse(ctx, "it said no hello");
+                                refuse(ctx, "the peer sent no handshake message before the timeout");
                             }
                         },
                         config.handshakeTimeoutMillis(),
@@ -66,7 +66,7 @@ final class AcceptingHandshake extends ByteToMessageDecoder {
         } else if (!Hello.mayBegin(in)) {
             String bytes = ByteBufUtil.hexDump(in, in.readerIndex(), Math.min(in.readableBytes(), SHOWN_BYTES));
             in.skipBytes(in.readableBytes());
-            refuse(ctx, "it is no Quorlite peer: its first bytes are " + bytes);
+            refuse(ctx, "the client does not use the Quorlite peer protocol: its first bytes are " + bytes);
         } else if (in.readableBytes() >= Hello.BYTES) {
             answer(ctx, Hello.read(in));
         }
@@ -106,13 +106,13 @@ final class AcceptingHandshake extends ByteToMessageDecoder {
             byte[] reason = Arrays.copyOf(text, Math.min(text.length, Hello.REASON_BYTES_MAX));
             reply.writeShort(reason.length).writeBytes(reason);
             ctx.writeAndFlush(reply).addListener(ChannelFutureListener.CLOSE);
-            owner.refused(ctx, "member " + MemberIds.text(hello.fromMemberId()) + " was told: " + problem);
+            owner.refused(ctx, "rejected the handshake of member " + MemberIds.text(hello.fromMemberId()) + ": " + problem);
         }
     }
 
     private @Nullable String problem(Hello hello) {
         if (hello.version() != Hello.VERSION) {
-            return "this member speaks version " + Hello.VERSION + " of the peer protocol, not " + hello.version();
+            return "this member uses version " + Hello.VERSION + " of the peer protocol, not " + hello.version();
         }
         if (hello.clusterId() != config.clusterId()) {
             return "this member belongs to cluster " + Long.toHexString(config.clusterId()) + ", not "

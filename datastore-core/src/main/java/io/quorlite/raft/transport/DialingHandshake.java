@@ -41,7 +41,7 @@ final class DialingHandshake extends ByteToMessageDecoder {
         ctx.writeAndFlush(hello);
         ctx.executor()
                 .schedule(
-                        () -> fail(ctx, new IOException("no hello came back in time")),
+                        () -> fail(ctx, new IOException("timed out waiting for the peer's handshake response")),
                         config.handshakeTimeoutMillis(),
                         TimeUnit.MILLISECONDS);
         super.channelActive(ctx);
@@ -51,7 +51,7 @@ final class DialingHandshake extends ByteToMessageDecoder {
     protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
         if (!Hello.mayBegin(in)) {
             in.skipBytes(in.readableBytes());
-            fail(ctx, new HandshakeException("what answers there is no Quorlite peer"));
+            fail(ctx, new HandshakeException("the server at that address does not use the Quorlite peer protocol"));
             return;
         }
         if (in.readableBytes() < Hello.BYTES) {
@@ -63,7 +63,7 @@ final class DialingHandshake extends ByteToMessageDecoder {
         String problem = tls == null ? null : tls.refusal(PeerTls.certificate(ctx.pipeline()), toMemberId);
         if (problem != null) {
             in.skipBytes(in.readableBytes());
-            fail(ctx, new HandshakeException("we do not take its certificate: " + problem));
+            fail(ctx, new HandshakeException("the peer's certificate was rejected: " + problem));
             return;
         }
         if (hello.status() != Hello.WELCOME) {
@@ -77,11 +77,11 @@ final class DialingHandshake extends ByteToMessageDecoder {
             in.skipBytes(in.readableBytes());
             fail(ctx, refusal(hello, reason));
         } else if (hello.version() != Hello.VERSION) {
-            fail(ctx, new HandshakeException("it speaks version " + hello.version() + " of the peer protocol"));
+            fail(ctx, new HandshakeException("the peer uses version " + hello.version() + " of the peer protocol, not " + Hello.VERSION));
         } else if (hello.clusterId() != config.clusterId()) {
-            fail(ctx, new HandshakeException("it belongs to another cluster"));
+            fail(ctx, new HandshakeException("the peer belongs to another cluster"));
         } else if (hello.fromMemberId() != toMemberId || hello.toMemberId() != config.memberId()) {
-            fail(ctx, new HandshakeException("it is member " + MemberIds.text(hello.fromMemberId())));
+            fail(ctx, new HandshakeException("unexpected member ID in the handshake: the peer is member " + MemberIds.text(hello.fromMemberId())));
         } else if (!outcome.isDone()) {
             PeerConnection established = connection.get();
             ctx.pipeline().replace(this, "connection", established);
@@ -98,14 +98,14 @@ final class DialingHandshake extends ByteToMessageDecoder {
                 && hello.fromMemberId() == toMemberId
                 && hello.toMemberId() == config.memberId();
         return fromPeer && hello.status() == Hello.REMOVED
-                ? new RemovedMemberException("it refused us: " + reason)
-                : new HandshakeException("it refused us: " + reason);
+                ? new RemovedMemberException("the peer rejected the handshake: " + reason)
+                : new HandshakeException("the peer rejected the handshake: " + reason);
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) throws Exception {
         super.channelInactive(ctx);
-        fail(ctx, new IOException("it closed the connection before its hello"));
+        fail(ctx, new IOException("the peer closed the connection during the handshake"));
     }
 
     @Override

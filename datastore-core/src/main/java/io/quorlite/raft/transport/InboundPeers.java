@@ -121,7 +121,7 @@ final class InboundPeers implements AcceptingHandshake.Owner, PeerConnection.Own
         if (before != null) {
             // A member uses one connection at a time. The older one is dead, or its requests are about to be resent on
             // this one.
-            before.close("a newer connection of the same member took its place");
+            before.close("replaced by a newer connection from the same member");
         }
         events.tell(listener -> listener.arrived(memberId));
     }
@@ -188,7 +188,7 @@ final class InboundPeers implements AcceptingHandshake.Owner, PeerConnection.Own
             server.close().awaitUninterruptibly();
         }
         for (PeerConnection connection : connections.values()) {
-            connection.close("this member is closing");
+            connection.close("this member is shutting down");
         }
     }
 }

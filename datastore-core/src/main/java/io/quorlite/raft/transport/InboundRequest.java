@@ -46,7 +46,7 @@ public final class InboundRequest implements PeerReply {
 
     /** Rejects the request because no handler is registered for its kind. */
     public void refuseUnhandled() {
-        fail(Frame.FAILURE_UNHANDLED, "requests of kind " + kind + " are not handled here");
+        fail(Frame.FAILURE_UNHANDLED, "this member has no handler for requests of kind " + kind);
     }
 
     private void fail(int failure, String message) {

@@ -129,7 +129,7 @@ final class OutboundPeer implements PeerConnection.Owner {
             state = State.CLOSED;
             PeerConnection current = connection;
             if (current != null) {
-                current.close("this member is closing");
+                current.close("this member is shutting down");
             }
             if (dialing != null) {
                 dialing.close();
@@ -149,7 +149,7 @@ final class OutboundPeer implements PeerConnection.Owner {
         state = State.DIALING;
         PeerAddress address = book.get(memberId);
         if (address == null) {
-            failed("unknown", new IOException("no address is known"));
+            failed("unknown", new IOException("the peer's address is unknown"));
             return;
         }
         // A resolver may block for seconds, so it must not run on the loop that serves all peers.
@@ -161,7 +161,7 @@ final class OutboundPeer implements PeerConnection.Owner {
                     execute(() -> connect(address, resolved));
                 } catch (IOException e) {
                     execute(() -> failed(
-                            address.toString(), new IOException("its name does not resolve: " + e.getMessage(), e)));
+                            address.toString(), new IOException("cannot resolve the peer's host name: " + e.getMessage(), e)));
                 }
             });
         } catch (RejectedExecutionException e) {
@@ -221,7 +221,7 @@ final class OutboundPeer implements PeerConnection.Owner {
 
     private void established(PeerAddress address, PeerConnection made) {
         if (state != State.DIALING) {
-            made.close("this member is closing");
+            made.close("this member is shutting down");
             return;
         }
         state = State.CONNECTED;
@@ -245,7 +245,7 @@ final class OutboundPeer implements PeerConnection.Owner {
             String reason = PeerTls.describe(problem);
             if (!reason.equals(reportedRefusal)) {
                 reportedRefusal = reason;
-                LOG.warn("{} cannot use its connection to {} at {}: {}", self, name, address, reportedRefusal);
+                LOG.warn("{} cannot complete the handshake with {} at {}: {}", self, name, address, reportedRefusal);
             }
             if (problem instanceof RemovedMemberException) {
                 events.tell(listener -> listener.removed(memberId));
@@ -255,7 +255,7 @@ final class OutboundPeer implements PeerConnection.Owner {
         }
         if (!reportedDown) {
             reportedDown = true;
-            LOG.warn("{} cannot connect to {} at {}, and keeps trying: {}", self, name, address, problem.getMessage());
+            LOG.warn("{} cannot connect to {} at {} and will keep retrying: {}", self, name, address, problem.getMessage());
         }
         pause(nextDelayMillis());
     }

@@ -121,12 +121,12 @@ final class PeerConnection extends ByteToMessageDecoder {
         }
         if (outstandingCalls.incrementAndGet() > config.pendingCallsMax()) {
             outstandingCalls.decrementAndGet();
-            listener.failed(overloaded("too many calls wait for answers of "));
+            listener.failed(overloaded("too many requests are awaiting a response from member "));
             return;
         }
         if (!queue.reserve(frameBytes)) {
             outstandingCalls.decrementAndGet();
-            listener.failed(overloaded("too many bytes wait to be sent to "));
+            listener.failed(overloaded("the send queue is full for member "));
             return;
         }
         long requestId = nextRequestId.getAndIncrement();
@@ -158,13 +158,13 @@ final class PeerConnection extends ByteToMessageDecoder {
     void reply(int kind, int flags, long requestId, FrameBody body) {
         int frameBytes = Frame.HEADER_BYTES + body.bytes();
         if (frameBytes > config.frameBytesMax() || frameBytes < 0) {
-            withhold(kind, requestId, "the answer is longer than a frame may be");
+            withhold(kind, requestId, "the response exceeds the maximum frame size");
         } else if (queue.reserve(frameBytes) || (frameBytes <= SHORT_REPLY_BYTES && queue.reserveShort(frameBytes))) {
             queue.add(encode(kind, flags, requestId, body, frameBytes), null);
         } else if (frameBytes > SHORT_REPLY_BYTES) {
-            withhold(kind, requestId, "too many answers wait to be read");
+            withhold(kind, requestId, "the response was dropped because the send queue is full");
         } else {
-            close("it does not read its answers");
+            close("the peer has stopped reading responses");
         }
     }
 
@@ -194,7 +194,7 @@ final class PeerConnection extends ByteToMessageDecoder {
         }
         if (!whole) {
             throw new IllegalStateException(
-                    "a body of kind " + kind + " wrote another number of bytes than it announced");
+                    "the encoded size of a message of kind " + kind + " differs from its declared size");
         }
         return frame;
     }
@@ -218,7 +218,7 @@ final class PeerConnection extends ByteToMessageDecoder {
         int length = in.getInt(in.readerIndex());
         if (length < Frame.HEADER_BYTES - Frame.LENGTH_BYTES || length > config.frameBytesMax() - Frame.LENGTH_BYTES) {
             in.skipBytes(in.readableBytes());
-            close("it sent a frame of length " + length);
+            close("the peer sent a frame with the invalid length " + length);
             return;
         }
         if (in.readableBytes() < Frame.LENGTH_BYTES + length) {
@@ -282,7 +282,7 @@ final class PeerConnection extends ByteToMessageDecoder {
                 call,
                 new PeerUnavailableException(
                         Reason.NOT_CONNECTED,
-                        "the connection to " + MemberIds.text(memberId) + " was closed before sending"));
+                        "the connection to " + MemberIds.text(memberId) + " was closed before the request was sent"));
     }
 
     /**
@@ -321,7 +321,7 @@ final class PeerConnection extends ByteToMessageDecoder {
                     call,
                     new PeerUnavailableException(
                             Reason.TIMEOUT,
-                            MemberIds.text(memberId) + " did not answer in time (kind " + call.kind() + ")"));
+                            "a request to member " + MemberIds.text(memberId) + " timed out (request kind " + call.kind() + ")"));
         }
         if (leftNanos != Long.MAX_VALUE) {
             lookAt(now + leftNanos);
@@ -343,7 +343,7 @@ final class PeerConnection extends ByteToMessageDecoder {
         switch (silence.tick(queue.flushedBytes())) {
             case ASK -> ping();
             case GONE -> {
-                close("it was silent for too long");
+                close("keep-alive timeout: no data was received from the peer");
                 return;
             }
             case FINE -> {
@@ -356,7 +356,7 @@ final class PeerConnection extends ByteToMessageDecoder {
         unusedTicks = used || owner.kept() ? 0 : unusedTicks + 1;
         used = false;
         if (unusedTicks > UNUSED_TICKS) {
-            close("it is not needed any more");
+            close("the connection was idle");
             return;
         }
         scheduleTick();
@@ -382,7 +382,7 @@ final class PeerConnection extends ByteToMessageDecoder {
     public void channelInactive(ChannelHandlerContext ctx) throws Exception {
         super.channelInactive(ctx);
         tellTraffic();
-        String reason = closeReason == null ? "it closed the connection" : closeReason;
+        String reason = closeReason == null ? "the peer closed the connection" : closeReason;
         List<PendingCall> lost = new ArrayList<>(pending.values());
         pending.clear();
         if (expiry != null) {
@@ -397,7 +397,7 @@ final class PeerConnection extends ByteToMessageDecoder {
                     call,
                     new PeerUnavailableException(
                             Reason.CONNECTION_LOST,
-                            "the connection to " + MemberIds.text(memberId) + " was lost before the answer came"));
+                            "the connection to " + MemberIds.text(memberId) + " was lost before the response arrived"));
         }
     }
 
@@ -415,14 +415,14 @@ final class PeerConnection extends ByteToMessageDecoder {
         try {
             notification.run();
         } catch (RuntimeException e) {
-            LOG.error("a listener of a peer call failed", e);
+            LOG.error("the callback of a peer request failed", e);
         }
     }
 
     private PeerUnavailableException tooLarge(int frameBytes) {
         return new PeerUnavailableException(
                 Reason.TOO_LARGE,
-                "a frame of " + frameBytes + " bytes is longer than " + config.frameBytesMax() + " bytes");
+                "a frame of " + frameBytes + " bytes exceeds the limit of " + config.frameBytesMax() + " bytes");
     }
 
     private PeerUnavailableException overloaded(String what) {

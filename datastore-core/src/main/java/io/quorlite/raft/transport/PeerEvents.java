@@ -34,7 +34,7 @@ final class PeerEvents {
                     try {
                         event.accept(listener);
                     } catch (RuntimeException e) {
-                        LOG.error("a listener of peer connections failed", e);
+                        LOG.error("a peer connection listener failed", e);
                     }
                 });
             } catch (RejectedExecutionException e) {

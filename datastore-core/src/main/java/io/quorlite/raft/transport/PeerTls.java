@@ -50,7 +50,7 @@ public final class PeerTls {
                     .build();
             return new PeerTls(identity, client, check);
         } catch (SSLException e) {
-            throw new IllegalArgumentException("this JVM has no " + PROTOCOL + " for these keys", e);
+            throw new IllegalArgumentException("cannot create a " + PROTOCOL + " context with these keys on this JVM", e);
         }
     }
 
@@ -97,12 +97,12 @@ public final class PeerTls {
     private static @Nullable String refusal(
             @Nullable X509Certificate certificate, long memberId, CertificateCheck asked) {
         if (certificate == null) {
-            return "it showed no certificate";
+            return "the peer presented no certificate";
         }
         try {
             return asked.refusal(certificate, memberId);
         } catch (RuntimeException e) {
-            return "its certificate could not be checked: " + e;
+            return "the peer's certificate could not be verified: " + e;
         }
     }
 

@@ -116,7 +116,7 @@ public class PeerTransport implements AutoCloseable {
         String refusal = tls.refusalOfStanding(connection.certificate(), connection.memberId());
         if (refusal != null) {
             LOG.warn(
-                    "{} closes its connection with {}: {}",
+                    "{} is closing its connection to {}: {}",
                     MemberIds.text(config.memberId()),
                     MemberIds.text(connection.memberId()),
                     refusal);
@@ -128,7 +128,7 @@ public class PeerTransport implements AutoCloseable {
     public PeerAddress boundAddress() {
         PeerAddress address = boundAddress;
         if (address == null) {
-            throw new IllegalStateException("not started");
+            throw new IllegalStateException("the peer transport has not been started");
         }
         return address;
     }

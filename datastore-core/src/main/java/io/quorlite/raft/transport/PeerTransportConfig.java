@@ -43,7 +43,7 @@ public record PeerTransportConfig(
 
     public PeerTransportConfig {
         if (memberId == 0) {
-            throw new IllegalArgumentException("member id 0 means none");
+            throw new IllegalArgumentException("the member ID must not be 0");
         }
         requirePositive("frameBytesMax", frameBytesMax);
         requirePositive("outboundBytesMax", outboundBytesMax);

@@ -16,10 +16,10 @@ final class RequestSinks {
 
     void register(int kind, RequestSink sink) {
         if (kind <= PeerKinds.CONTROL || kind >= PeerKinds.LIMIT) {
-            throw new IllegalArgumentException("not a kind of request: " + kind);
+            throw new IllegalArgumentException("invalid request kind: " + kind);
         }
         if (!sinks.compareAndSet(kind, null, sink)) {
-            throw new IllegalStateException("requests of kind " + kind + " have a handler already");
+            throw new IllegalStateException("requests of kind " + kind + " already have a handler");
         }
     }
 
@@ -60,6 +60,6 @@ final class RequestSinks {
 
     private static void failed(InboundRequest request, int kind, RuntimeException e) {
         LOG.error("the handler of peer requests of kind {} failed", kind, e);
-        request.fail("the handler failed: " + e);
+        request.fail("the request handler failed: " + e);
     }
 }
