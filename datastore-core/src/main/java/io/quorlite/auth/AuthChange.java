@@ -39,10 +39,10 @@ public interface AuthChange {
                 return Optional.empty();
             }
             if (!now.hasUser(AuthState.ROOT)) {
-                throw new AuthException(Kind.ROOT_USER_NOT_FOUND, "there is no user root");
+                throw new AuthException(Kind.ROOT_USER_NOT_FOUND, "cannot enable authentication: the user root does not exist");
             }
             if (!now.isRoot(now.requireUser(AuthState.ROOT))) {
-                throw new AuthException(Kind.ROOT_ROLE_NOT_GRANTED, "the user root does not have the role root");
+                throw new AuthException(Kind.ROOT_ROLE_NOT_GRANTED, "cannot enable authentication: the user root does not have the role root");
             }
             return write(now, new AuthSwitch(true, state.revision(), state.revision(), state.rootRevoked()), List.of());
         };
@@ -66,10 +66,10 @@ public interface AuthChange {
     static AuthChange addUser(String name, @Nullable String password) {
         return now -> {
             if (name.isEmpty()) {
-                throw new AuthException(Kind.USER_NAME_EMPTY, "a user without a name");
+                throw new AuthException(Kind.USER_NAME_EMPTY, "the user name is empty");
             }
             if (now.hasUser(name)) {
-                throw new AuthException(Kind.USER_EXISTS, "there is a user " + Bytes.utf8(name) + " already");
+                throw new AuthException(Kind.USER_EXISTS, "the user " + Bytes.utf8(name) + " already exists");
             }
             requireRoom(now);
             return write(now, new User(name, now.revision() + 1, password, List.of()));
@@ -121,10 +121,10 @@ public interface AuthChange {
     static AuthChange addRole(String name) {
         return now -> {
             if (name.isEmpty()) {
-                throw new AuthException(Kind.ROLE_NAME_EMPTY, "a role without a name");
+                throw new AuthException(Kind.ROLE_NAME_EMPTY, "the role name is empty");
             }
             if (now.hasRole(name)) {
-                throw new AuthException(Kind.ROLE_EXISTS, "there is a role " + Bytes.utf8(name) + " already");
+                throw new AuthException(Kind.ROLE_EXISTS, "the role " + Bytes.utf8(name) + " already exists");
             }
             requireRoom(now);
             return write(now, new Role(name, now.revision() + 1, List.of()));
@@ -159,7 +159,7 @@ public interface AuthChange {
                 throw new AuthException(Kind.PERMISSION_NOT_GIVEN, "no permission was given");
             }
             if (!permission.isValid()) {
-                throw new AuthException(Kind.INVALID_AUTH_CHANGE, "there are no keys in " + permission.keys());
+                throw new AuthException(Kind.INVALID_AUTH_CHANGE, "the permission's key range is empty or invalid: " + permission.keys());
             }
             return write(now, now.requireRole(role).with(permission));
         };
@@ -171,7 +171,7 @@ public interface AuthChange {
             Role after = before.without(key, rangeEnd);
             if (after.permissions().size() == before.permissions().size()) {
                 throw new AuthException(
-                        Kind.PERMISSION_NOT_GRANTED, Bytes.utf8(role) + " has no permission for just these keys");
+                        Kind.PERMISSION_NOT_GRANTED, "the role " + Bytes.utf8(role) + " has no permission for exactly this key range");
             }
             return write(now, after);
         };
@@ -179,13 +179,13 @@ public interface AuthChange {
 
     private static void requireRootToStay(AuthState now, boolean goes) {
         if (now.isEnabled() && goes) {
-            throw new AuthException(Kind.INVALID_AUTH_CHANGE, "nobody could change users any more");
+            throw new AuthException(Kind.INVALID_AUTH_CHANGE, "the user root and its role root cannot be deleted or revoked while authentication is enabled");
         }
     }
 
     private static void requireRoom(AuthState now) {
         if (now.size() >= NAMES_MAX) {
-            throw new AuthException(Kind.REQUEST_TOO_LARGE, "there are " + NAMES_MAX + " users and roles already");
+            throw new AuthException(Kind.REQUEST_TOO_LARGE, "the limit of " + NAMES_MAX + " users and roles is reached; delete one first");
         }
     }
 
@@ -206,7 +206,7 @@ public interface AuthChange {
     private static SystemTxn.Change put(String prefix, String name, Bytes value) {
         if (value.length() > SystemTxn.VALUE_BYTES_MAX) {
             throw new AuthException(
-                    Kind.REQUEST_TOO_LARGE, Bytes.utf8(name) + " would take " + value.length() + " bytes");
+                    Kind.REQUEST_TOO_LARGE, "the record of the user or role " + Bytes.utf8(name) + " would be " + value.length() + " bytes; the limit is " + SystemTxn.VALUE_BYTES_MAX);
         }
         return new SystemTxn.Change(Names.record(prefix, name), value);
     }

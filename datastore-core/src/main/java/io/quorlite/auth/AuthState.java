@@ -239,7 +239,7 @@ public final class AuthState {
      */
     public Credentials credentials(String user) {
         if (!state.enabled()) {
-            throw new AuthException(AuthException.Kind.AUTH_NOT_ENABLED, "nobody has to say who they are");
+            throw new AuthException(AuthException.Kind.AUTH_NOT_ENABLED, "authentication is not enabled");
         }
         User known = users.get(user);
         if (known == null) {

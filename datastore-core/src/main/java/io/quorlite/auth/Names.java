@@ -50,7 +50,7 @@ final class Names {
         if (record.length() > SystemTxn.NAME_LENGTH_MAX) {
             throw new AuthException(
                     AuthException.Kind.REQUEST_TOO_LARGE,
-                    "a name of " + name.length() + " characters: " + Bytes.utf8(name));
+                    "the user or role name is too long (" + name.length() + " characters): " + Bytes.utf8(name));
         }
         return record;
     }

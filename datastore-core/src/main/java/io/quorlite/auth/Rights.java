@@ -64,7 +64,7 @@ public final class Rights {
     /** Checks that the caller is authenticated and that the login is still valid. */
     public void requireUser() {
         if (obstacle != null) {
-            throw new AuthException(obstacle, "the caller has to prove who it is");
+            throw new AuthException(obstacle, "the caller is not authenticated, or its login is no longer valid");
         }
     }
 
@@ -72,7 +72,7 @@ public final class Rights {
     public void requireRoot() {
         requireUser();
         if (!root) {
-            throw new AuthException(known ? Kind.PERMISSION_DENIED : Kind.USER_NOT_FOUND, "the role root is needed");
+            throw new AuthException(known ? Kind.PERMISSION_DENIED : Kind.USER_NOT_FOUND, "this operation requires the role root");
         }
     }
 

@@ -36,7 +36,7 @@ final class ByteReader {
                 return value;
             }
         }
-        throw malformed("number of more than 64 bits");
+        throw malformed("varint longer than 64 bits");
     }
 
     long signedNumber() {
@@ -68,7 +68,7 @@ final class ByteReader {
     int count() {
         long count = number();
         if (count < 0 || count > remaining()) {
-            throw malformed("count " + Long.toUnsignedString(count) + " with " + remaining() + " bytes left");
+            throw malformed("element count " + Long.toUnsignedString(count) + " exceeds the remaining " + remaining() + " bytes");
         }
         return (int) count;
     }
@@ -81,12 +81,12 @@ final class ByteReader {
     }
 
     MalformedCommandException malformed(String what) {
-        return new MalformedCommandException(what + " before byte " + position + " of " + array.length);
+        return new MalformedCommandException("malformed log entry: " + what + " (before byte " + position + " of " + array.length + ")");
     }
 
     private void need(int count) {
         if (count > remaining()) {
-            throw malformed("end of input where " + count + " more bytes are needed,");
+            throw malformed("unexpected end of input; " + count + " more bytes are needed");
         }
     }
 }

@@ -58,7 +58,7 @@ public sealed interface Command
     record By(Caller caller, Command command) implements Command {
         public By {
             if (!isClients(command) || caller instanceof Caller.Nobody) {
-                throw new IllegalArgumentException("in nobody's name, or nothing that clients ask for: " + command);
+                throw new IllegalArgumentException("the command must be a client command with an authenticated caller: " + command);
             }
         }
 
@@ -87,7 +87,7 @@ public sealed interface Command
     record InTerm(long term, Command command) implements Command {
         public InTerm {
             if (command instanceof InTerm) {
-                throw new IllegalArgumentException("bound to a term twice");
+                throw new IllegalArgumentException("an InTerm command cannot wrap another InTerm command");
             }
         }
     }

@@ -85,18 +85,18 @@ public final class CommandCodec {
         int version = in.octet();
         if (version != VERSION) {
             throw new MalformedCommandException(
-                    "entry in format version " + version + ", this build reads version " + VERSION);
+                    "the log entry has format version " + version + ", but this build reads only version " + VERSION);
         }
         int count = in.fixedInt();
         if (count < 0 || count > in.remaining()) {
-            throw in.malformed("batch of " + Integer.toUnsignedString(count) + " proposals");
+            throw in.malformed("invalid proposal count " + Integer.toUnsignedString(count));
         }
         List<Proposal> proposals = new ArrayList<>(Math.min(count, 1_024));
         for (int i = 0; i < count; i++) {
             proposals.add(new Proposal(new RequestId(in.fixedLong(), in.number()), readCommand(in)));
         }
         if (in.remaining() > 0) {
-            throw in.malformed(in.remaining() + " bytes too many");
+            throw in.malformed(in.remaining() + " trailing bytes");
         }
         return proposals;
     }
@@ -196,7 +196,7 @@ public final class CommandCodec {
         };
         Command command = readPlain(in, in.octet());
         if (!Command.By.isClients(command)) {
-            throw in.malformed("what no client asks for");
+            throw in.malformed("a command with a caller is not a client command");
         }
         return new Command.By(caller, command);
     }

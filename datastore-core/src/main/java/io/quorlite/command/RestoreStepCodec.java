@@ -48,7 +48,7 @@ final class RestoreStepCodec {
     static RestoreStep read(ByteReader in) {
         int format = in.octet();
         if (format != FORMAT) {
-            throw in.malformed("step of a restore of format " + format + ", this build reads format " + FORMAT + ",");
+            throw in.malformed("restore step has format " + format + ", but this build reads only format " + FORMAT);
         }
         int kind = in.octet();
         long id = in.fixedLong();
@@ -57,7 +57,7 @@ final class RestoreStepCodec {
             case PIECE -> new RestoreStep.Piece(id, in.number(), in.bytes());
             case LOAD -> new RestoreStep.Load(id, in.fixedLong(), in.number());
             case DROP -> new RestoreStep.Drop(id);
-            default -> throw in.malformed("unknown kind of step " + kind);
+            default -> throw in.malformed("unknown kind of restore step " + kind);
         };
     }
 }

@@ -117,7 +117,7 @@ final class SqlRoundCodec {
     static SqlRound read(ByteReader in) {
         int format = in.octet();
         if (format != FORMAT) {
-            throw in.malformed("round of format " + format + ", this build reads format " + FORMAT + ",");
+            throw in.malformed("SQL commit group has format " + format + ", but this build reads only format " + FORMAT);
         }
         long database = in.number();
         long sequence = in.number();
@@ -155,7 +155,7 @@ final class SqlRoundCodec {
     private static SqlStatement readStatement(ByteReader in, List<String> texts) {
         long text = in.number();
         if (text < 0 || text >= texts.size()) {
-            throw in.malformed("text " + Long.toUnsignedString(text) + " of " + texts.size());
+            throw in.malformed("SQL string index " + Long.toUnsignedString(text) + " is out of range for " + texts.size() + " strings");
         }
         long delayMillis = in.signedNumber();
         int flags = smallNumber(in);
@@ -178,7 +178,7 @@ final class SqlRoundCodec {
     private static int smallNumber(ByteReader in) {
         long number = in.number();
         if (number < 0 || number > Integer.MAX_VALUE) {
-            throw in.malformed("a code of " + Long.toUnsignedString(number));
+            throw in.malformed("statement flags or result code out of range: " + Long.toUnsignedString(number));
         }
         return (int) number;
     }

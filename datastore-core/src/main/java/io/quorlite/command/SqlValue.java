@@ -44,7 +44,7 @@ public sealed interface SqlValue {
         if (value instanceof byte[] blob) {
             return new Blob(Bytes.wrap(blob));
         }
-        throw new IllegalArgumentException("none of SQLite's storage classes: " + value.getClass());
+        throw new IllegalArgumentException("unsupported type for an SQLite value: " + value.getClass());
     }
 
     /** Returns an upper bound for the encoded size in the log. */

@@ -46,7 +46,7 @@ final class SystemTxnCodec {
     static SystemTxn read(ByteReader in) {
         int format = in.octet();
         if (format != FORMAT) {
-            throw in.malformed("system write of format " + format + ", this build reads format " + FORMAT + ",");
+            throw in.malformed("system record write has format " + format + ", but this build reads only format " + FORMAT);
         }
         try {
             List<SystemTxn.Condition> conditions = new ArrayList<>();
@@ -59,7 +59,7 @@ final class SystemTxnCodec {
             }
             return new SystemTxn(conditions, changes);
         } catch (IllegalArgumentException e) {
-            throw in.malformed("system write: " + e.getMessage());
+            throw in.malformed("invalid system record write: " + e.getMessage());
         }
     }
 
@@ -76,7 +76,7 @@ final class SystemTxnCodec {
     private static int count(ByteReader in) {
         int count = in.count();
         if (count > SystemTxn.CHANGES_MAX) {
-            throw in.malformed(count + " conditions or changes");
+            throw in.malformed(count + " conditions or changes exceed the limit of " + SystemTxn.CHANGES_MAX);
         }
         return count;
     }

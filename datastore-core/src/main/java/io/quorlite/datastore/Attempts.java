@@ -121,7 +121,7 @@ final class Attempts {
             DatastoreException refusal = lastRefusal;
             return refusal != null && refusal.kind() != Kind.LEADER_CHANGED
                     ? refusal
-                    : new DatastoreException(Kind.TIMEOUT, "the leader did not answer within the request timeout");
+                    : new DatastoreException(Kind.TIMEOUT, "the leader did not respond within the request timeout");
         }
 
         void fail(DatastoreException reason) {
@@ -132,6 +132,6 @@ final class Attempts {
 
     /** Returns a "not leader" error, which causes a retry if an attempt fails with it. */
     static ReplicationException notLeading() {
-        return new ReplicationException(ReplicationException.Kind.NOT_LEADER, "the member asked does not lead");
+        return new ReplicationException(ReplicationException.Kind.NOT_LEADER, "the contacted member is not the leader");
     }
 }

@@ -104,7 +104,7 @@ final class BackupCalls {
 
     private <T> T write(Path file, Form<T> form) throws IOException {
         if (!underWay.tryLock()) {
-            throw new DatastoreException(Kind.OVERLOADED, "another backup is being made; try again when it is done");
+            throw new DatastoreException(Kind.OVERLOADED, "another backup is in progress; retry after it has finished");
         }
         Path copy = directory.staging().resolve("backup-copy");
         try {
@@ -123,7 +123,7 @@ final class BackupCalls {
     /** Rejects the backup on a joining member, whose store is empty until it has received the cluster's data. */
     private void requireData() {
         if (directory.identity().initialMembers().isEmpty() && state.position().appliedIndex() == 0) {
-            throw new DatastoreException(Kind.OVERLOADED, "this member has no data yet: the others are to send it");
+            throw new DatastoreException(Kind.OVERLOADED, "cannot create a backup: this member is joining and has not received the cluster's data yet");
         }
     }
 
@@ -135,7 +135,7 @@ final class BackupCalls {
         try {
             var unused = reads.check().join();
         } catch (CompletionException e) {
-            log.warn("the backup may lack the newest writes: {}", Refusals.of(e).getMessage());
+            log.warn("the backup may lack the newest writes because the linearizable read failed: {}", Refusals.of(e).getMessage());
         }
     }
 
@@ -147,8 +147,7 @@ final class BackupCalls {
         long databases = copies.databaseBytes();
         long bytes = size.totalBytes() + databases + (beside ? size.inUseBytes() + databases : 0);
         if (!disk.canLend(bytes)) {
-            throw new NoRoomException("a backup takes " + bytes + " bytes of the member's disk while it is made, and "
-                    + disk.status().freeBytes() + " are free: too few would be left for writes");
+            throw new NoRoomException("not enough disk space for a backup: it temporarily needs " + bytes + " bytes and " + disk.status().freeBytes() + " are free, which would leave too little for writes");
         }
     }
 

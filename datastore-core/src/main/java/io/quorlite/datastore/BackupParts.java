@@ -56,10 +56,10 @@ record BackupParts(BackupCalls calls, FormerData formerData, RestoreCalls restor
     private static String obstacle(RollCall.Question backup, StoreState state, StoreCopies copies, HealthParts health) {
         long bytes = backup.bytes();
         if (!StoreFile.knowsSchema(backup.schema())) {
-            return "has a version that cannot read this backup";
+            return "runs a version that cannot read this backup";
         }
         if (bytes >= health.quota().bytes()) {
-            return "has a quota of " + health.quota().bytes() + " bytes, and the backup is one of " + bytes;
+            return "has a quota of " + health.quota().bytes() + " bytes, which is too small for the backup's " + bytes + " bytes";
         }
         HeapLimits heap = health.index().heap();
         if (backup.indexBytes() > heap.loadableIndexBytes()) {
@@ -71,7 +71,6 @@ record BackupParts(BackupCalls calls, FormerData formerData, RestoreCalls restor
         long needed = 3 * bytes + state.size().inUseBytes() + copies.databaseBytes();
         return health.disk().canLend(needed)
                 ? ""
-                : "has " + health.disk().status().freeBytes() + " bytes free on its disk, and a restore takes " + needed
-                        + " for a while";
+                : "has " + health.disk().status().freeBytes() + " bytes of free disk space, too little for a restore that temporarily needs " + needed;
     }
 }

@@ -91,7 +91,7 @@ final class CompactionSweep {
         try {
             maintenance.schedule(this::slice, delayNanos, TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException e) {
-            log.debug("closing: the rest is swept after the next start");
+            log.debug("the member is closing; the compaction sweep resumes after the next start");
         }
     }
 

@@ -30,8 +30,7 @@ final class DamagedRows {
         if (!found.equals(last)) {
             last = found;
             log.error(
-                    "{}: {}. Who reads it is refused, all else is served. Only a backup has it: node-agent restore"
-                            + " FILE",
+                    "{}: {}. Reads of the corrupt data fail; all other data is still served. To recover it," + " restore a backup: node-agent restore FILE",
                     name,
                     found);
         }

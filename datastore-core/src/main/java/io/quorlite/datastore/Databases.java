@@ -109,8 +109,7 @@ public final class Databases {
     private static void requireName(String name) {
         if (!DatabaseRecord.isName(name)) {
             throw new IllegalArgumentException(
-                    "\"" + name + "\" is no name for a database: take letters, digits, dots, dashes"
-                            + " and underscores, 100 at most, with a letter or digit first");
+                    "invalid database name \"" + name + "\": use at most 100 letters, digits, dots, dashes and underscores, starting with a" + " letter or digit");
         }
     }
 
@@ -181,8 +180,7 @@ public final class Databases {
     private static DatastoreException early() {
         return new DatastoreException(
                 Kind.MEMBERSHIP,
-                "SQL databases need a cluster in which every member runs version 0.2 or a later one, for good: when that is so,"
-                        + " type 'node-agent upgrade finalize' on one of its nodes, or call Datastore.finalizeUpgrade()");
+                "SQL databases require cluster version 0.2 or later: upgrade every node, then run" + " 'node-agent upgrade finalize' on one of them or call Datastore.finalizeUpgrade() (this" + " cannot be undone)");
     }
 
     /** Tries once to create the database. Completes with false if that conflicted with another member's change. */
@@ -201,7 +199,7 @@ public final class Databases {
             if (records.list(DatabaseRecord.PREFIX).size() >= COUNT_MAX) {
                 return CompletableFuture.failedFuture(new DatastoreException(
                         Kind.NO_SPACE,
-                        "there are " + COUNT_MAX + " SQL databases, the most there can be; drop one first"));
+                        "the limit of " + COUNT_MAX + " SQL databases is reached; drop one first"));
             }
             long id = last.map(found -> DatabaseRecord.decodeId(found.value())).orElse(0L) + 1;
             Bytes value = new DatabaseRecord(name, id).value();
@@ -410,7 +408,7 @@ public final class Databases {
     private void requireWhole(SqlDatabase database) {
         if (database.needsCopy()) {
             throw new DatastoreException(
-                    Kind.CORRUPT, "this member has lost a part of the SQL database, and nobody else has more of it");
+                    Kind.CORRUPT, "this member's replica of the SQL database is incomplete, and no other member has more of its data");
         }
         try {
             barrier(database).await();
@@ -421,7 +419,7 @@ public final class Databases {
 
     private static DatastoreException mayLack(String reason) {
         return new DatastoreException(
-                Kind.NO_LEADER, "this member cannot tell whether it has the newest writes: " + reason);
+                Kind.NO_LEADER, "this member cannot confirm that it has the newest writes: " + reason);
     }
 
     /**
@@ -431,16 +429,15 @@ public final class Databases {
     private void requireLast(SqlDatabase database) {
         if (replaceable.getAsBoolean()) {
             throw new DatastoreException(
-                    Kind.CORRUPT, "this member has to be given the SQL database by another first; ask that one");
+                    Kind.CORRUPT, "this member's replica of the SQL database is waiting for a snapshot; export from another member");
         }
         if (database.rounds() == 0) {
             Path damaged = database.damagedFile();
             throw new DatastoreException(
                     Kind.CORRUPT,
                     Files.exists(damaged)
-                            ? "the file was damaged, and is kept as " + damaged
-                                    + ": SQLite's own shell reads what is left, with .recover"
-                            : "the file is gone; a backup may have the SQL database");
+                            ? "the database file was corrupt and is kept as " + damaged + "; use .recover in the sqlite3 shell to salvage its data"
+                            : "the database file is missing; restore the SQL database from a backup");
         }
     }
 

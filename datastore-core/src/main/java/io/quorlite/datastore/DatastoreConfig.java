@@ -84,7 +84,7 @@ public record DatastoreConfig(
         requirePositive("snapshotEntries", snapshotEntries);
         requirePositive("watchProgressInterval in ms", watchProgressInterval.toMillis());
         if (peerAdvertise != null && peerAdvertise.port() == 0) {
-            throw new IllegalArgumentException("others cannot reach a member at port 0: " + peerAdvertise);
+            throw new IllegalArgumentException("peerAdvertise must not have port 0: " + peerAdvertise);
         }
         if (logTailEntries < 0) {
             throw new IllegalArgumentException("logTailEntries must not be negative: " + logTailEntries);
@@ -149,7 +149,7 @@ public record DatastoreConfig(
     public record Invitation(long clusterId, long memberId) {
         public Invitation {
             if (clusterId == 0 || memberId == 0) {
-                throw new IllegalArgumentException("an id of 0 means none");
+                throw new IllegalArgumentException("an invitation's clusterId and memberId must not be 0");
             }
         }
     }

@@ -145,7 +145,7 @@ final class Defragmentation {
                 fail(stopped);
             } catch (IOException e) {
                 fail(Refusals.stopped());
-                fatal.accept(new UncheckedIOException("giving room back", e));
+                fatal.accept(new UncheckedIOException("defragmentation failed", e));
             } catch (RuntimeException | Error e) {
                 fail(Refusals.stopped());
                 fatal.accept(e);
@@ -173,7 +173,7 @@ final class Defragmentation {
             DefragmentResult given = new DefragmentResult(bytesBefore, state.use(Store::diskBytes), packed && cut);
             durations.add(nanos);
             log.info(
-                    "gave room back bytesBefore={} bytesAfter={} complete={} millis={}",
+                    "defragmentation finished bytesBefore={} bytesAfter={} complete={} millis={}",
                     given.bytesBefore(),
                     given.bytesAfter(),
                     given.complete(),

@@ -43,9 +43,9 @@ final class FormerData {
                 executor.execute(this::keep);
             }
         } catch (RejectedExecutionException e) {
-            log.info("the data of before the restore becomes a backup after the next start");
+            log.info("the member is closing; the pre-restore data will be converted to a backup after the next start");
         } catch (IOException e) {
-            log.warn("cannot look for former data beside {}", database, e);
+            log.warn("cannot list the pre-restore database files next to {}", database, e);
         }
     }
 
@@ -57,7 +57,7 @@ final class FormerData {
             }
             removeOldest(FormerDatabases.backups(database));
         } catch (IOException | RuntimeException e) {
-            log.warn("the data of before the restore is whole, and no backup yet; the next start tries again", e);
+            log.warn("cannot convert the pre-restore data to a backup; the data is intact, and the next start retries", e);
         }
     }
 
@@ -74,7 +74,7 @@ final class FormerData {
                     backup,
                     backups.describe(StoreFile.position(former), hash),
                     pace);
-            log.info("the data of before the restore is in the backup {}", backup);
+            log.info("saved the pre-restore data as the backup {}", backup);
         }
         FormerDatabases.delete(former);
     }
@@ -82,7 +82,7 @@ final class FormerData {
     private static void removeOldest(List<Path> files) throws IOException {
         for (Path file : files.subList(0, Math.max(0, files.size() - KEPT_MAX))) {
             FormerDatabases.delete(file);
-            log.info("removed {}: it was older than {} others", file, KEPT_MAX);
+            log.info("deleted the old pre-restore data {}: only the newest {} are kept", file, KEPT_MAX);
         }
     }
 }

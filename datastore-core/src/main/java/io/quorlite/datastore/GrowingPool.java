@@ -30,7 +30,7 @@ final class GrowingPool extends ThreadPoolExecutor {
 
     private static void haveWait(Runnable task, ThreadPoolExecutor pool, int waitingMax) {
         if (pool.getQueue().size() >= waitingMax) {
-            throw new RejectedExecutionException(waitingMax + " tasks wait");
+            throw new RejectedExecutionException("the thread pool's queue is full: " + waitingMax + " tasks are waiting");
         }
         if (!pool.isShutdown()) {
             pool.getQueue().add(task);
@@ -38,7 +38,7 @@ final class GrowingPool extends ThreadPoolExecutor {
                 return;
             }
         }
-        throw new RejectedExecutionException("these threads have ended");
+        throw new RejectedExecutionException("the thread pool is shut down");
     }
 
     /**

@@ -149,8 +149,7 @@ final class HashCheck {
         looks = seen;
         if (seen == LOOKS) {
             wrong.forEach((member, place) -> log.error(
-                    "{} has applied something else than most members, at entry {} or before: it is to stop to serve, and to"
-                            + " be given their data",
+                    "{} has diverged from the majority of members at or before log index {}: it will stop" + " serving and be rebuilt from the leader's snapshot",
                     name(member),
                     place));
         }
@@ -177,7 +176,7 @@ final class HashCheck {
             boolean another = othersNamed && !different.containsKey(member) && now.isMajorityWith(member, place);
             if (another || now.isSettledBeyond(place)) {
                 log.info(
-                        "the alarm CORRUPT of {} ends: most members have the same as it, or it is known who is wrong",
+                        "clearing the CORRUPT alarm of {}: its data matches the majority, or the diverged member" + " has been identified",
                         name(member));
                 var unused = alarms.clearDifference(member);
             }
@@ -186,10 +185,7 @@ final class HashCheck {
 
     private void raise(long member, long place, Comparison now) {
         log.error(
-                "{} has applied something else than another member, at entry {} or before, where {} of {} voters have"
-                        + " the same as it: nothing is changed any more. Start all members, then remove the one that is"
-                        + " wrong and have it join anew. Most likely it stands alone; not if the others were sent their"
-                        + " data by one another",
+                "{} has diverged from another member at or before log index {}, and {} of {} voters match" + " its data: all writes are rejected. Start all members, then remove the diverged member" + " and let it join again. That is most likely the member that matches no other, unless the" + " others received their data from each other in a snapshot",
                 name(member),
                 place,
                 now.alike(member, place),

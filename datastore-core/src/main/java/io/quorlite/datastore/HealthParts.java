@@ -90,7 +90,7 @@ record HealthParts(
     @Nullable DatastoreException roomRefusal(long growth) {
         if (growth > 0 && fullDisks.isMajority()) {
             return new DatastoreException(
-                    Kind.NO_SPACE, "the disks of so many members are full that no majority has room");
+                    Kind.NO_SPACE, "so many members have full disks that no quorum with free disk space remains");
         }
         String noRoom = disk.refusal(growth);
         return noRoom == null ? null : new DatastoreException(Kind.NO_SPACE, noRoom);
@@ -117,10 +117,10 @@ record HealthParts(
      */
     @Nullable WriteRefusal sqlRefusal() {
         if (alarms.isRaised(Alarm.Type.CORRUPT)) {
-            return new WriteRefusal("the alarm CORRUPT is raised: nothing is changed until it is disarmed", true);
+            return new WriteRefusal("the CORRUPT alarm is raised: all writes are rejected until it is disarmed", true);
         }
         if (alarms.isRaised(Alarm.Type.NOSPACE)) {
-            return new WriteRefusal("the alarm NOSPACE is raised: nothing may grow until it is disarmed", false);
+            return new WriteRefusal("the NOSPACE alarm is raised: writes that add data are rejected until it is disarmed", false);
         }
         DatastoreException refusal = roomRefusal(SQL_GROWTH);
         return refusal == null ? null : new WriteRefusal(String.valueOf(refusal.getMessage()), false);

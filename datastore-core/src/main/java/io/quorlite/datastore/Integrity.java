@@ -80,7 +80,7 @@ final class Integrity implements AutoCloseable {
         try {
             maintenance.execute(this::replaceOutvoted);
         } catch (RejectedExecutionException e) {
-            log.debug("closing");
+            log.debug("not replacing the diverged database: the member is closing");
         }
     }
 
@@ -95,7 +95,7 @@ final class Integrity implements AutoCloseable {
         try {
             state.outvoted().set();
         } catch (IOException e) {
-            log.warn("a restart would have this member's wrong data served until that is found again", e);
+            log.warn("cannot mark the database as diverged on disk; after a restart, this member would serve" + " diverged data until the hash check detects it again", e);
         }
         failure.accept(OutvotedMark.damage());
     }

@@ -67,10 +67,10 @@ final class IntegrityCheck {
         try {
             check.run();
             log.warn(
-                    "{}: the database passed its check. The failed read is a bug in Quorlite or in its caller; please report it",
+                    "{}: the database passed its integrity check. The failed read is a bug in Quorlite or in" + " its caller; please report it",
                     name);
         } catch (DatastoreException outOfService) {
-            log.debug("{} does not check its database: {}", name, outOfService.getMessage());
+            log.debug("{} skipped the integrity check of its database: {}", name, outOfService.getMessage());
         } catch (RuntimeException | Error e) {
             failed.accept(e);
         } finally {

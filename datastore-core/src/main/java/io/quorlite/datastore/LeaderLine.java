@@ -59,7 +59,7 @@ final class LeaderLine implements Carrier {
                     case NO_LEADER, NOT_LEADER, OVERLOADED, TOO_LARGE -> true;
                     case LEADER_CHANGED, TIMEOUT, MEMBERSHIP, STOPPED -> false;
                 };
-        return new CarrierException(!certain, "the leader does not answer: " + failure.getMessage());
+        return new CarrierException(!certain, "the request to the leader failed: " + failure.getMessage());
     }
 
     @Override

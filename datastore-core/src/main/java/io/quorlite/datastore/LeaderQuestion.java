@@ -39,7 +39,7 @@ record LeaderQuestion(Kind kind, long leaseId) {
      */
     static LeaderQuestion decode(byte[] question) {
         if (question.length != 10 || question[0] != VERSION || question[1] < 0 || question[1] >= Kind.values().length) {
-            throw new IllegalArgumentException("not a question that this version knows");
+            throw new IllegalArgumentException("the lease request is malformed or from an unknown version");
         }
         return new LeaderQuestion(
                 Kind.values()[question[1]], ByteBuffer.wrap(question, 2, 8).getLong());

@@ -299,7 +299,7 @@ final class MemberNode implements AutoCloseable {
         try {
             threads.maintenance().execute(logParts.replication()::close);
         } catch (RejectedExecutionException e) {
-            log.debug("{} is closing, and with it the log", config.name());
+            log.debug("{} is already closing, which also closes its Raft log", config.name());
         }
     }
 
@@ -424,8 +424,7 @@ final class MemberNode implements AutoCloseable {
         if (replica.isApplying() || failure.isTelling()) {
             closing.begin();
         } else if (!closing.run(CLOSE_MAX)) {
-            String held = config.name() + " is not closed after " + CLOSE_MAX.toSeconds() + " s: its disk does not come"
-                    + " to an end. " + config.directory() + " stays locked until it does, or until this process ends";
+            String held = config.name() + " did not close within " + CLOSE_MAX.toSeconds() + " s because disk I/O is still in progress. " + config.directory() + " stays locked until the I/O finishes or this process exits";
             log.error(held);
             throw new DatastoreException(DatastoreException.Kind.TIMEOUT, held);
         }
@@ -448,7 +447,7 @@ final class MemberNode implements AutoCloseable {
         step(failures, threads::close);
         step(failures, state::close);
         if (written) {
-            log.error("{} stays locked until this process ends: the log may still write to it", config.directory());
+            log.error("{} stays locked until this process exits: the Raft log may still write to it", config.directory());
         } else {
             step(failures, directory::close);
         }
@@ -480,7 +479,7 @@ final class MemberNode implements AutoCloseable {
         try {
             step.run();
         } catch (Exception e) {
-            log.error("{} did not close in order", config.name(), e);
+            log.error("{} did not close cleanly", config.name(), e);
             failures.add(e);
         }
     }

@@ -63,7 +63,7 @@ record MemberOrder(Verb verb, long number, long memberId, String address) {
      */
     static MemberOrder decode(byte[] order) {
         if (order[1] < 0 || order[1] >= Verb.values().length) {
-            throw new IllegalArgumentException("not an order that this version knows");
+            throw new IllegalArgumentException("unknown type of membership change request");
         }
         return new MemberOrder(
                 Verb.values()[order[1]],

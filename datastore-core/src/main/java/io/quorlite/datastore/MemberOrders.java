@@ -158,7 +158,7 @@ public final class MemberOrders {
             int attemptsLeft, Function<ExpectedMembers.Known, CompletableFuture<@Nullable MemberOutcome>> change) {
         if (attemptsLeft == 0) {
             return CompletableFuture.failedFuture(
-                    new DatastoreException(Kind.OVERLOADED, "too many members are changed at the same time"));
+                    new DatastoreException(Kind.OVERLOADED, "too many concurrent membership changes; retry"));
         }
         return records.sync()
                 .thenCompose(known -> change.apply(ExpectedMembers.in(records)))
@@ -246,6 +246,6 @@ public final class MemberOrders {
     }
 
     private static DatastoreException unknown(DatastoreException refusal) {
-        return new DatastoreException(Kind.OUTCOME_UNKNOWN, "the change has begun: " + refusal.getMessage());
+        return new DatastoreException(Kind.OUTCOME_UNKNOWN, "the membership change may have started, and its outcome is unknown: " + refusal.getMessage());
     }
 }

@@ -31,7 +31,7 @@ final class NamedCommands {
         boolean matters = auth.get().isEnabled() || (caller instanceof Caller.User && version.isAtLeast(0, 2));
         if (matters && caller instanceof Caller.Nobody) {
             return CompletableFuture.failedFuture(
-                    new AuthException(AuthException.Kind.USER_NAME_EMPTY, "the caller has to say who it is"));
+                    new AuthException(AuthException.Kind.USER_NAME_EMPTY, "authentication is enabled, and the caller is not authenticated"));
         }
         if (matters) {
             return proposer.proposeForClient(new Command.By(caller, command));

@@ -51,7 +51,7 @@ final class NamedDatabase implements SessionSource {
             done.get();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new SessionException(Condition.CANCELLED, "interrupted while a database was looked for");
+            throw new SessionException(Condition.CANCELLED, "interrupted while looking up or creating the database");
         } catch (ExecutionException e) {
             DatastoreException refusal = Refusals.of(e);
             Condition condition = switch (refusal.kind()) {

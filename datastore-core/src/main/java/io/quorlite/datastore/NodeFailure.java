@@ -78,18 +78,18 @@ final class NodeFailure implements Consumer<Throwable> {
         List<Stop> due;
         synchronized (this) {
             if (cause != null) {
-                log.debug("{} failed again", name, failure);
+                log.debug("{} had another error after it had already failed", name, failure);
                 return;
             }
             cause = failure;
             due = List.copyOf(stops);
         }
         if (failure instanceof RemovedFromClusterException) {
-            log.info("{} stops: {}", name, failure.getMessage());
+            log.info("{} is stopping: {}", name, failure.getMessage());
         } else if (failure instanceof DiskFullException || failure instanceof VersionSkewException) {
-            log.error("{} stops: {}", name, failure.getMessage());
+            log.error("{} is stopping: {}", name, failure.getMessage());
         } else {
-            log.error("{} stops: it must not go on after this", name, failure);
+            log.error("{} is stopping after a fatal error", name, failure);
         }
         DatastoreException reason = reason(failure);
         telling = Thread.currentThread();
@@ -114,7 +114,7 @@ final class NodeFailure implements Consumer<Throwable> {
             return new DatastoreException(Kind.STOPPED, String.valueOf(failure.getMessage()));
         }
         return failure instanceof CorruptDatabaseException
-                ? new DatastoreException(Kind.CORRUPT, "this member's data is damaged: " + failure.getMessage())
+                ? new DatastoreException(Kind.CORRUPT, "this member's data is corrupt: " + failure.getMessage())
                 : new DatastoreException(Kind.STOPPED, "this member was stopped by an error: " + failure);
     }
 }

@@ -24,7 +24,7 @@ final class OpenedParts {
 
     void close(String name, Exception reason, Duration longest) {
         if (!new Closing(name, () -> closeAll(reason), () -> {}).run(longest)) {
-            log.error("{} did not start, and its directory stays locked until its disk is done", name);
+            log.error("{} failed to start, and its data directory stays locked until pending disk I/O finishes", name);
         }
     }
 

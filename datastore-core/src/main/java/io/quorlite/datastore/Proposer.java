@@ -122,7 +122,7 @@ final class Proposer {
             DatastoreException refusal = refusal(bytes);
             if (refusal == null && !patient && isBehind(now)) {
                 refusal = new DatastoreException(
-                        Kind.OVERLOADED, "commands have waited for half of the request timeout to be sent");
+                        Kind.OVERLOADED, "this member is overloaded: queued writes have waited half of the request timeout to be proposed");
             }
             if (refusal != null) {
                 return CompletableFuture.failedFuture(refusal);
@@ -178,7 +178,7 @@ final class Proposer {
     void streamInterrupted() {
         synchronized (lock) {
             for (Pending command : pending.sent()) {
-                fail(command, unknown("the outcome may be in a copy that this member was sent"), later);
+                fail(command, unknown("the outcome is unknown: this member is installing a snapshot that may include the write"), later);
             }
         }
     }
@@ -268,12 +268,12 @@ final class Proposer {
         }
         if (bytes > replication.entryBytesMax()) {
             return new DatastoreException(
-                    Kind.REQUEST_TOO_LARGE, bytes + " bytes do not fit in an entry of " + replication.entryBytesMax());
+                    Kind.REQUEST_TOO_LARGE, "the request of " + bytes + " bytes exceeds the Raft log entry limit of " + replication.entryBytesMax() + " bytes");
         }
         if (pending.size() >= PENDING_MAX || pending.waitingBytes() + bytes > WAITING_BYTES_MAX) {
             return new DatastoreException(
                     Kind.OVERLOADED,
-                    pending.size() + " commands have no answer yet, " + pending.waitingBytes() + " bytes wait");
+                    "too many pending proposals: " + pending.size() + " are incomplete, and " + pending.waitingBytes() + " bytes are queued");
         }
         return null;
     }
@@ -286,11 +286,11 @@ final class Proposer {
 
     private DatastoreException timedOut(Pending command) {
         if (command.isSent()) {
-            return unknown("no answer within the request timeout");
+            return unknown("the write was proposed but not applied within the request timeout; its outcome is unknown");
         }
         return leaderless
                 ? new DatastoreException(Kind.NO_LEADER, "no leader within the request timeout")
-                : new DatastoreException(Kind.OVERLOADED, "not proposed within the request timeout");
+                : new DatastoreException(Kind.OVERLOADED, "this member is overloaded: the write was not proposed within the request timeout");
     }
 
     private static DatastoreException unknown(String message) {
@@ -325,8 +325,8 @@ final class Proposer {
             replication.propose(CommandCodec.encode(entry.proposals(), entry.bytes()), entry);
         } catch (RuntimeException | Error e) {
             // A bug or out of memory. The entry may have been sent, so its outcome must be reported as unknown.
-            log.error("proposing an entry failed", e);
-            entry.unknown(new ReplicationException(ReplicationException.Kind.STOPPED, "proposing failed"));
+            log.error("failed to propose a Raft log entry", e);
+            entry.unknown(new ReplicationException(ReplicationException.Kind.STOPPED, "failed to propose a Raft log entry"));
         }
     }
 

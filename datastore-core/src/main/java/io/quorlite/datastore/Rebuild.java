@@ -113,7 +113,7 @@ final class Rebuild implements AutoCloseable {
 
     static DatastoreException outOfService() {
         return DatastoreException.askAnother(
-                Kind.CORRUPT, "this member's data is damaged, and is being replaced by the leader's; others serve");
+                Kind.CORRUPT, "this member's data is corrupt and is being rebuilt from the leader's snapshot; retry on" + " another member");
     }
 
     /**
@@ -130,10 +130,10 @@ final class Rebuild implements AutoCloseable {
         try {
             atStart.get();
         } catch (ExecutionException e) {
-            throw new IOException("the damaged database could not be replaced", e.getCause());
+            throw new IOException("the corrupt database could not be replaced with the leader's snapshot", e.getCause());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IOException("interrupted while the damaged database was being replaced", damage);
+            throw new IOException("interrupted while the corrupt database was being replaced", damage);
         }
     }
 
@@ -158,7 +158,7 @@ final class Rebuild implements AutoCloseable {
             begun.setDaemon(true);
             worker = begun;
         }
-        log.error("{} serves nobody until it has the leader's data: {}", name, damage.getMessage());
+        log.error("{} is out of service until it has installed the leader's snapshot: {}", name, damage.getMessage());
         applied.pause(reason);
         service.suspend(reason);
         begun.start();
@@ -177,7 +177,7 @@ final class Rebuild implements AutoCloseable {
             replication.restart(this::resume);
             service.resumed();
             log.info(
-                    "{} has the leader's data and serves again appliedIndex={} revision={}",
+                    "{} installed the leader's snapshot and is serving again appliedIndex={} revision={}",
                     name,
                     applied.get(),
                     state.revision());
@@ -226,12 +226,12 @@ final class Rebuild implements AutoCloseable {
             if (!isTrusted(leader, voters())) {
                 told(
                         leader == Verdict.DIFFERENT
-                                ? "the members' data has diverged; see the alarm CORRUPT"
+                                ? "the members' data has diverged; see the CORRUPT alarm"
                                 : "the leader is still comparing its data with the other voters'; start any voter that is down");
                 return PAUSE_MILLIS;
             }
             if (System.nanoTime() - restedNanos < 0 && state.outvoted().isSet()) {
-                told("it was given data a short while ago, and that is wrong again; look after this machine");
+                told("this member diverged again soon after its last rebuild, so the next one is delayed;" + " check this machine for faults");
                 return PAUSE_MILLIS;
             }
             long least = applied.get();
@@ -265,7 +265,7 @@ final class Rebuild implements AutoCloseable {
     private void told(String reason) {
         if (!reason.equals(obstacle)) {
             obstacle = reason;
-            log.warn("{} cannot have the leader's data yet: {}", name, reason);
+            log.warn("{} cannot install the leader's snapshot yet: {}", name, reason);
         }
     }
 

@@ -116,9 +116,7 @@ final class Refusals {
                                 + " read fewer keys at a time, or give the member a larger heap")
                 : DatastoreException.resultTooLarge(
                         Kind.OVERLOADED,
-                        "other requests hold the " + e.limitBytes()
-                                + " bytes of memory for results, and this one has changed nothing;"
-                                + " retry, or read fewer keys at a time");
+                        "other requests are using the " + e.limitBytes() + " bytes of memory for results; this request has changed nothing: retry, or read fewer" + " keys at a time");
     }
 
     static DatastoreException stopped() {

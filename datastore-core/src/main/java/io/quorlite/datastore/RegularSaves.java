@@ -43,7 +43,7 @@ final class RegularSaves {
         try {
             maintenance.execute(this::save);
         } catch (RejectedExecutionException e) {
-            log.debug("closing, which writes the rest");
+            log.debug("skipping the periodic flush: the member is closing, which flushes the remaining changes");
         }
     }
 

@@ -87,7 +87,7 @@ final class RestoreCalls {
     /** Implements {@link Datastore#restoreCluster}. */
     long restore(Path file, RestoreOptions options, LongConsumer sent) throws IOException {
         if (!underWay.tryLock()) {
-            throw new DatastoreException(Kind.OVERLOADED, "another restore is under way here");
+            throw new DatastoreException(Kind.OVERLOADED, "another restore is in progress on this member");
         }
         Path converted = staging.resolve("restore-from-etcd");
         try {
@@ -122,8 +122,7 @@ final class RestoreCalls {
         if (!verified.backup().databases().isEmpty() && !isAtLeastVersion02()) {
             throw new DatastoreException(
                     Kind.MEMBERSHIP,
-                    "the backup has SQL databases, which version " + version.current()
-                            + " does not know; finalize the upgrade first. Nothing was changed");
+                    "the backup contains SQL databases, which cluster version " + version.current() + " does not support; finalize the upgrade first. Nothing was changed");
         }
         long id = ThreadLocalRandom.current().nextLong();
         boolean loading = false;
@@ -184,25 +183,22 @@ final class RestoreCalls {
             throw new DatastoreException(Kind.NO_SPACE, String.join("; ", plan.obstacles()) + "; nothing was changed");
         }
         if (!plan.sameCluster() && !options.otherCluster()) {
-            throw new DatastoreException(Kind.MEMBERSHIP, "the backup is one of another cluster; nothing was changed");
+            throw new DatastoreException(Kind.MEMBERSHIP, "the backup is from another cluster; nothing was changed");
         }
         if (!plan.silent().isEmpty() && !isAtLeastVersion02()) {
             throw new DatastoreException(
                     Kind.MEMBERSHIP,
-                    String.join(", ", plan.silent()) + " does not respond and may run version " + version.current()
-                            + ", which a restore would stop; upgrade and start all members first. Nothing was changed");
+                    "no response from " + String.join(", ", plan.silent()) + ", which may still run version " + version.current() + " and would be stopped by a restore; upgrade and start all members first. Nothing was changed");
         }
         if (!plan.silent().isEmpty() && !options.unreachableMembers()) {
             throw new DatastoreException(
                     Kind.MEMBERSHIP,
-                    String.join(", ", plan.silent())
-                            + " does not answer: it does not run, or its version cannot do this; nothing was changed");
+                    "no response from " + String.join(", ", plan.silent()) + ", which may be down or run a version that does not support restores; nothing was changed");
         }
         if (!options.beforeFinalize() && !isAtLeastVersion02()) {
             throw new DatastoreException(
                     Kind.MEMBERSHIP,
-                    "the cluster could not go back to version " + version.current()
-                            + " after it; finalize the upgrade first. Nothing was changed");
+                    "a restore would prevent a downgrade to version " + version.current() + "; finalize the upgrade first. Nothing was changed");
         }
     }
 
@@ -216,7 +212,7 @@ final class RestoreCalls {
                 overtaken = !members.isAsked(question); // check after reading: a newer request may have cleared them
                 if (overtaken) {
                     throw new DatastoreException(
-                            Kind.OVERLOADED, "another member asks at the moment whether all can restore");
+                            Kind.OVERLOADED, "another member is running the preflight check for a restore; retry later");
                 }
                 if (answers.size() == replication.members().size() || System.nanoTime() - end >= 0) {
                     return answers;
@@ -262,7 +258,7 @@ final class RestoreCalls {
     private static void require(boolean taken) {
         if (!taken) {
             throw new DatastoreException(
-                    Kind.OVERLOADED, "another restore was begun, on another member maybe; this one has ended");
+                    Kind.OVERLOADED, "this restore was aborted because another restore has started, possibly on another member");
         }
     }
 }

@@ -62,8 +62,7 @@ final class RestoreProposals {
         } catch (DatastoreException e) {
             throw new DatastoreException(
                     Kind.OUTCOME_UNKNOWN,
-                    "nobody knows whether the backup was loaded (" + e.getMessage() + "): it was, or will be, if the"
-                            + " cluster's revision is " + load.revision() + " or above");
+                    "the outcome of the restore is unknown (" + e.getMessage() + "): the backup has been loaded once the cluster's revision is " + load.revision() + " or above");
         }
     }
 

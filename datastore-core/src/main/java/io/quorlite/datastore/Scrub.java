@@ -58,7 +58,7 @@ final class Scrub {
         try {
             maintenance.execute(this::slice);
         } catch (RejectedExecutionException e) {
-            log.debug("closing");
+            log.debug("skipping the checksum scan: the member is closing");
         }
     }
 
@@ -74,7 +74,7 @@ final class Scrub {
                 rest.set(REST_TICKS);
             }
         } catch (DatastoreException outOfService) {
-            log.debug("not looking: {}", outOfService.getMessage());
+            log.debug("skipping the background checksum scan: {}", outOfService.getMessage());
         } catch (RuntimeException | Error e) {
             rest.set(REST_TICKS); // a single-node cluster keeps running despite the corruption
             fatal.accept(e);

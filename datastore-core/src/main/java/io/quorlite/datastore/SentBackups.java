@@ -73,11 +73,11 @@ final class SentBackups {
     /** Closes the files of downloads that have exceeded their deadline. */
     void look() {
         for (Sent late : takeLate()) {
-            log.warn("a backup was taken at less than {} bytes a second, and is given up", BYTES_PER_SECOND_MIN);
+            log.warn("aborting a backup download that is slower than {} bytes per second", BYTES_PER_SECOND_MIN);
             try {
                 late.file().close();
             } catch (IOException e) {
-                log.warn("cannot close a backup that was being sent", e);
+                log.warn("cannot close the file of an aborted backup download", e);
             }
         }
     }
@@ -93,7 +93,7 @@ final class SentBackups {
         if (sent.size() + making >= AT_ONCE_MAX) {
             throw new DatastoreException(
                     Kind.OVERLOADED,
-                    AT_ONCE_MAX + " others are being made or still being sent; try again when one is done");
+                    "the limit of " + AT_ONCE_MAX + " concurrent downloads is reached; retry after one has finished");
         }
         making++;
     }

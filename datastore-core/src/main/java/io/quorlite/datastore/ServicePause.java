@@ -42,7 +42,7 @@ record ServicePause(
         try {
             sql.begin();
         } catch (IOException e) {
-            throw new UncheckedIOException("opening SQL databases", e);
+            throw new UncheckedIOException("cannot open the SQL databases", e);
         }
     }
 

@@ -33,8 +33,7 @@ final class SqlFiles {
     void write(SqlDatabase database, Path file) throws IOException {
         long bytes = database.bytes();
         if (!disk.canLend(bytes)) {
-            throw new NoRoomException("the database takes " + bytes + " bytes of the member's disk for a while, and "
-                    + disk.status().freeBytes() + " are free: too few would be left for writes");
+            throw new NoRoomException("not enough disk space to export the database: it temporarily needs " + bytes + " bytes and " + disk.status().freeBytes() + " are free, which would leave too little for writes");
         }
         database.exportTo(file);
     }

@@ -137,8 +137,8 @@ final class SqlRebuild implements AutoCloseable {
         if (!replication.canFetchDatabase()) {
             throw new IOException(
                     databases.lackingRoom().isEmpty()
-                            ? "there is no other voter"
-                            : "there is no other voter; start this one again, as only its log has all that came meanwhile");
+                            ? "there is no other voter to send a snapshot"
+                            : "there is no other voter to send a snapshot; restart this member to replay the missing" + " writes from its Raft log");
         }
         await(replication.fetchDatabase(applied.get(), copy -> install(copy, wanted)));
     }
@@ -163,7 +163,7 @@ final class SqlRebuild implements AutoCloseable {
             return replication.status().term() <= difference.term();
         }
         log.warn(
-                "{} goes on with its SQL database {}: most members got the same in round {}, and not the leader",
+                "{} resumes its SQL database {}: the majority of members match its result for commit" + " group {}, and the leader has diverged",
                 name,
                 Long.toHexString(id),
                 difference.sequence());
@@ -202,7 +202,7 @@ final class SqlRebuild implements AutoCloseable {
             return;
         }
         handedOverNanos = System.nanoTime();
-        log.warn("{} hands over, as it cannot serve an SQL database", name);
+        log.warn("{} is transferring leadership because it cannot serve one of its SQL databases", name);
         ExecutionException refusal = null;
         for (long next : successors(replication.status().memberId(), replication.members())) {
             try {
@@ -239,7 +239,7 @@ final class SqlRebuild implements AutoCloseable {
                 bundle.extract(copy, part, coming);
                 long rounds = SqlFile.verify(coming, Pace.beside(applied::get));
                 databases.renew(id, coming, index);
-                log.info("{} has the leader's SQL database {} rounds={}", name, part, rounds);
+                log.info("{} installed the leader's snapshot of SQL database {} rounds={}", name, part, rounds);
                 done.incrementAndGet();
             } finally {
                 Files.deleteIfExists(coming);
@@ -251,7 +251,7 @@ final class SqlRebuild implements AutoCloseable {
     private void told(String reason) {
         if (!reason.equals(obstacle)) {
             obstacle = reason;
-            log.warn("{} cannot have the leader's SQL databases yet: {}", name, reason);
+            log.warn("{} cannot install the leader's snapshot of its SQL databases yet: {}", name, reason);
         }
     }
 

@@ -96,7 +96,7 @@ final class SqlReplicas implements AutoCloseable {
                 state.save(); // persist the drop in the key-value store before deleting the file
                 databases.settle(state.sqlRounds().keySet());
             } catch (IOException e) {
-                throw new UncheckedIOException("making or dropping an SQL database", e);
+                throw new UncheckedIOException("cannot create or drop an SQL database", e);
             }
         }
         databases.passed(batch.lastIndex());
@@ -110,7 +110,7 @@ final class SqlReplicas implements AutoCloseable {
         try {
             databases.sweep();
         } catch (IOException e) {
-            throw new UncheckedIOException("deleting what is left of SQL databases", e);
+            throw new UncheckedIOException("cannot delete the leftover files of SQL databases", e);
         }
     }
 

@@ -94,7 +94,7 @@ final class StoreCopies {
             }
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS));
         }
-        throw new IOException("SQL databases were made or dropped all the time while a copy was made");
+        throw new IOException("cannot take a snapshot: SQL databases were created or dropped during each of " + ATTEMPTS_MAX + " attempts");
     }
 
     private static void requireKnown(Set<String> wanted, Collection<String> names) {
@@ -142,7 +142,7 @@ final class StoreCopies {
             if (database != null && replaceable.getAsBoolean()) {
                 database.damaged(e);
             }
-            throw new IOException("the SQL database " + name + " is damaged on this member: " + e.getMessage(), e);
+            throw new IOException("the SQL database " + name + " is corrupt on this member: " + e.getMessage(), e);
         }
     }
 
@@ -161,9 +161,8 @@ final class StoreCopies {
             }
             String wayOut = !database.needsCopy()
                     ? ""
-                    : "; where no other has it, leave it out of the backup (backup create --without " + name
-                            + "), drop it, or restore a backup";
-            throw new IOException("the SQL database " + name + " cannot be copied here: " + e.getMessage() + wayOut, e);
+                    : "; if no other member has it, exclude it from the backup (backup create --without " + name + "), drop it, or restore a backup";
+            throw new IOException("the SQL database " + name + " cannot be copied on this member: " + e.getMessage() + wayOut, e);
         }
     }
 

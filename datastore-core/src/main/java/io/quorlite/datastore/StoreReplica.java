@@ -204,12 +204,12 @@ final class StoreReplica implements Replica {
             state.load();
             sql.replaced();
         } catch (IOException e) {
-            throw new UncheckedIOException("loading a backup", e);
+            throw new UncheckedIOException("cannot load the backup for a restore", e);
         } finally {
             counts.installing(false);
         }
         integrity.replaced();
-        log.info("{} goes on with the data of a backup revision={}", name, state.revision());
+        log.info("{} restored its data from a backup revision={}", name, state.revision());
         hub.rightsChanged();
         hub.reset(state.revision());
         leases.resume();
@@ -245,7 +245,7 @@ final class StoreReplica implements Replica {
 
     @Override
     public void leadershipLost() {
-        log.info("{} leads no more", name);
+        log.info("{} is no longer the leader", name);
         leases.demote();
         roles.demote();
         sql.leadershipLost();
@@ -253,7 +253,7 @@ final class StoreReplica implements Replica {
 
     @Override
     public void leaderChanged(long leaderId, long term) {
-        log.info("{} knows leader={} term={}", name, leaderId == 0 ? "none" : MemberIdentity.hex(leaderId), term);
+        log.info("{} observed a leader change leader={} term={}", name, leaderId == 0 ? "none" : MemberIdentity.hex(leaderId), term);
         counts.leaderChanged(leaderId);
         if (leaderId != 0) {
             afterwards(proposer::leaderKnown); // asynchronously: it proposes, and Raft may hold a lock here
@@ -270,7 +270,7 @@ final class StoreReplica implements Replica {
 
     @Override
     public void membersChanged(List<Member> members) {
-        log.info("{} has members {}", name, members.stream().map(Member::name).toList());
+        log.info("{} observed a membership change; the members are {}", name, members.stream().map(Member::name).toList());
         roles.wake();
     }
 
@@ -312,8 +312,7 @@ final class StoreReplica implements Replica {
 
     private void requireUndisputed() throws IOException {
         if (integrity.check().verdict() == Verdict.DIFFERENT) {
-            throw new IOException("members have applied different things, and until that is settled nobody is given any"
-                    + " member's data: see the alarm CORRUPT");
+            throw new IOException("the members' data has diverged, and no snapshots are sent until that is resolved; see" + " the CORRUPT alarm");
         }
     }
 
@@ -326,7 +325,7 @@ final class StoreReplica implements Replica {
         try {
             replaceBy(copy);
         } catch (CorruptDatabaseException | DamagedBundleException e) {
-            throw new IOException("the database that this member was sent is damaged: " + e.getMessage());
+            throw new IOException("the snapshot that this member received is corrupt: " + e.getMessage());
         }
     }
 
@@ -351,7 +350,7 @@ final class StoreReplica implements Replica {
             counts.installing(false);
         }
         StorePosition position = state.position();
-        log.info("{} installed a copy appliedIndex={} revision={}", name, position.appliedIndex(), position.revision());
+        log.info("{} installed a snapshot appliedIndex={} revision={}", name, position.appliedIndex(), position.revision());
         hub.rightsChanged();
         hub.reset(position.revision());
         sql.replaced();

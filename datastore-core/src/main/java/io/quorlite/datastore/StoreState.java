@@ -274,7 +274,7 @@ final class StoreState implements AutoCloseable {
         StorePosition position = stores.position(copy);
         if (position != null && position.appliedIndex() < leastIndex) {
             throw new IOException(
-                    "the copy ends at entry " + position.appliedIndex() + ", and " + leastIndex + " must be in it");
+                    "the snapshot is too old: it ends at log index " + position.appliedIndex() + " but must include index " + leastIndex);
         }
         writing.lock();
         swapping.writeLock().lock();
@@ -496,8 +496,7 @@ final class StoreState implements AutoCloseable {
             store.clusterId(clusterId);
             store.commit(position.appliedIndex(), position.appliedTerm(), position.stateHash());
         } else if (position.clusterId() != clusterId) {
-            throw new IOException("the database " + file + " belongs to cluster "
-                    + MemberIdentity.hex(position.clusterId()) + ", this member to " + MemberIdentity.hex(clusterId));
+            throw new IOException("the database " + file + " belongs to cluster " + MemberIdentity.hex(position.clusterId()) + ", but this member belongs to cluster " + MemberIdentity.hex(clusterId));
         }
     }
 

@@ -24,7 +24,7 @@ public final class LeaseTable implements LeaseAttachments {
     /** Adds a lease. The caller must have checked that its id is unused. */
     public synchronized void grant(Lease lease) {
         if (granted.putIfAbsent(lease.id(), new Granted(lease)) != null) {
-            throw new IllegalStateException("lease " + lease.id() + " is granted already");
+            throw new IllegalStateException("lease " + lease.id() + " already exists");
         }
     }
 
@@ -95,7 +95,7 @@ public final class LeaseTable implements LeaseAttachments {
         Granted entry = granted.get(leaseId);
         if (entry == null) {
             throw new IllegalStateException(
-                    "key " + key + " cannot hang on lease " + leaseId + ", which is not granted");
+                    "cannot attach key " + key + " to lease " + leaseId + ", which does not exist");
         }
         detach(key);
         entry.keys.add(key);

@@ -151,7 +151,7 @@ public final class ExpectedMembers {
     private CompletableFuture<?> followed(ExpectedMember member, MemberChange change) {
         return replication.changeMember(change).whenComplete((done, failure) -> {
             if (failure != null) {
-                log.info("{} at {} is looked at again: {}", hex(member), member.address(), Reason.of(failure));
+                log.info("cannot add or promote the joining member {} at {} yet; will retry: {}", hex(member), member.address(), Reason.of(failure));
             }
         });
     }
@@ -189,7 +189,7 @@ public final class ExpectedMembers {
                             PeerAddress.parse(words[1]),
                             words[2].equals("learner")));
         } catch (IllegalArgumentException e) {
-            log.debug("not an expected member: '{}'", line);
+            log.debug("ignoring a malformed line in the list of expected members: '{}'", line);
             return Optional.empty();
         }
     }

@@ -93,7 +93,7 @@ final class FirstVersion {
     }
 
     private CompletableFuture<Boolean> give(Release first) {
-        log.info("the cluster begins with version {}", first);
+        log.info("setting the new cluster's initial version to {}", first);
         return records.commit(new SystemTxn(List.of(version.unchanged()), List.of(ClusterVersion.to(first))));
     }
 }

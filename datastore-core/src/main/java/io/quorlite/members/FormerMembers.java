@@ -79,7 +79,7 @@ public final class FormerMembers {
      */
     public CompletableFuture<Void> clear() {
         return clear(TRANSACTIONS_MAX).exceptionally(failure -> {
-            log.info("what removed members had is cleared later: {}", Reason.of(failure));
+            log.info("cannot delete the system records of removed members yet; will retry: {}", Reason.of(failure));
             due.set(true);
             return null;
         });
@@ -90,7 +90,7 @@ public final class FormerMembers {
         try {
             left = left();
         } catch (RuntimeException e) { // an unreadable record is no reason to stop serving
-            log.error("what removed members had cannot be cleared", e);
+            log.error("cannot delete the system records of removed members", e);
             return CompletableFuture.completedFuture(null);
         }
         if (left.isEmpty()) {

@@ -68,7 +68,7 @@ public final class Handover {
         return leadership(TRANSFERS_MAX, deadlineNanos)
                 .thenCompose(done -> vote(deadlineNanos))
                 .exceptionally(failure -> {
-                    log.info("{} stops without handing over more: {}", name, Reason.of(failure));
+                    log.info("{} is stopping without completing its leadership and voter handover: {}", name, Reason.of(failure));
                     return null;
                 });
     }
@@ -83,7 +83,7 @@ public final class Handover {
             if (failure == null) {
                 done.complete(null);
             } else {
-                log.info("{} could not hand leadership over: {}", name, Reason.of(failure));
+                log.info("{} could not transfer leadership: {}", name, Reason.of(failure));
                 later(done, () -> leadership(attempts - 1, deadlineNanos));
             }
         });
@@ -94,7 +94,7 @@ public final class Handover {
         if (!rolesAreKept.getAsBoolean() || !votes() || isOver(deadlineNanos) || !hasSuccessor()) {
             return CompletableFuture.completedFuture(null);
         }
-        log.info("{} asks for its vote to be given to another member", name);
+        log.info("{} is stopping and requests that another member replace it as a voter", name);
         return attributes.change(memberId, known -> known.stopping(true)).thenCompose(changed -> {
             CompletableFuture<Void> done = new CompletableFuture<>();
             later(done, () -> changed ? voteless(deadlineNanos) : vote(deadlineNanos));
@@ -105,7 +105,7 @@ public final class Handover {
     private CompletableFuture<Void> voteless(long deadlineNanos) {
         boolean gone = !votes();
         if (gone || isOver(deadlineNanos)) {
-            log.info(gone ? "{} has no vote any more" : "{} stops with its vote: nobody took it in time", name);
+            log.info(gone ? "{} is no longer a voter" : "{} is stopping while still a voter: no member replaced it before the timeout", name);
             return CompletableFuture.completedFuture(null);
         }
         CompletableFuture<Void> done = new CompletableFuture<>();

@@ -148,7 +148,7 @@ public final class RoleKeeper {
         try {
             change = next(targets.get());
         } catch (RuntimeException e) { // no reason to stop serving
-            log.error("{} leaves roles as they are for {} ms", name, putAside(NOBODY), e);
+            log.error("{} could not plan role changes and retries in {} ms", name, putAside(NOBODY), e);
             change = null;
         }
         if (change == null) {
@@ -183,7 +183,7 @@ public final class RoleKeeper {
         OptionalLong successor = RolePlanner.successor(members);
         if (successor.isPresent() && !isAside(successor.getAsLong())) {
             long id = successor.getAsLong();
-            log.info("{} hands leadership to {}: it is not to lead itself", name, view.nameOf(id));
+            log.info("{} is transferring leadership to {} because it should not remain the leader", name, view.nameOf(id));
             return followed(id, replication.transferLeadership(id));
         }
         RoleChange change = RolePlanner.next(members, targets).orElse(null);
@@ -206,10 +206,10 @@ public final class RoleKeeper {
     private void logDecision(RoleChange change, Role before) {
         String member = view.nameOf(change.memberId());
         if (change.role() == before) {
-            log.info("{} sees that {} has arrived: {}", name, member, change.reason());
+            log.info("{} marks {} as joined: {}", name, member, change.reason());
         } else {
             log.info(
-                    "{} makes {} a {}, which was a {}: {}",
+                    "{} changes the role of {} to {} (was {}): {}",
                     name,
                     member,
                     word(change.role()),
@@ -280,13 +280,13 @@ public final class RoleKeeper {
         if (unrelated.test(failure)) {
             // Another membership change is in progress. That is not this member's fault, so pause without penalizing
             // the member.
-            log.info("{} leaves {} for later: {}", name, view.nameOf(memberId), Reason.of(failure));
+            log.info("{} postpones the role change of {}: {}", name, view.nameOf(memberId), Reason.of(failure));
             pause();
             return;
         }
         long millis = putAside(memberId);
         log.warn(
-                "{} could not do that to {}, tries again in {} ms: {}",
+                "{} could not change the role of {} and retries in {} ms: {}",
                 name,
                 view.nameOf(memberId),
                 millis,

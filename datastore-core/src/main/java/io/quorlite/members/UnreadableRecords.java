@@ -26,7 +26,7 @@ final class UnreadableRecords {
         } catch (IllegalArgumentException e) {
             Long before = complained.put(record.name(), record.version());
             if (before == null || before != record.version()) {
-                log.warn("the record {} cannot be read: {}", record.name(), e.getMessage());
+                log.warn("cannot decode the system record {}: {}", record.name(), e.getMessage());
             }
             return Optional.empty();
         }

@@ -150,7 +150,7 @@ final class VersionCall {
         } else if (call == null) {
             current.set(null);
             question.answer.completeExceptionally(new ReplicationException(
-                    ReplicationException.Kind.MEMBERSHIP, "a member of an older version joins at the moment"));
+                    ReplicationException.Kind.MEMBERSHIP, "a member that runs an older version is currently joining"));
         } else if (number(call) != question.number) {
             end(question, new Answer(false, List.of()));
         } else if (silent.isEmpty()) {

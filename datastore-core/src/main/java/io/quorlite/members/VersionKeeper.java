@@ -83,9 +83,8 @@ public final class VersionKeeper implements MemberBelongings {
 
     private static ReplicationException refusal(List<Member> silent) {
         String reason = silent.isEmpty()
-                ? "members change at the same time"
-                : silent.stream().map(Member::name).collect(Collectors.joining(", "))
-                        + (silent.size() == 1 ? " does" : " do") + " not say that it runs version " + Release.THIS;
+                ? "concurrent changes by other members kept interrupting the version check; retry"
+                : silent.stream().map(Member::name).collect(Collectors.joining(", ")) + (silent.size() == 1 ? " has" : " have") + " not confirmed running version " + Release.THIS;
         return new ReplicationException(ReplicationException.Kind.MEMBERSHIP, reason);
     }
 

@@ -114,7 +114,7 @@ public final class RangeEvaluator {
     static MvccException futureRevision(long asked, long current) {
         return new MvccException(
                 MvccException.Kind.FUTURE_REVISION,
-                "revision " + asked + " has not been reached, the newest is " + current);
+                "revision " + asked + " is a future revision; the current revision is " + current);
     }
 
     static MvccException compacted(long asked, long compacted) {

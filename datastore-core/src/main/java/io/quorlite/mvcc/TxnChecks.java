@@ -83,7 +83,7 @@ final class TxnChecks {
                 && (keys.latest(put.key()) == null || (deleted != null && deleted.contains(put.key())))) {
             throw new MvccException(
                     MvccException.Kind.KEY_NOT_FOUND,
-                    "no value or lease to keep: key " + put.key() + " does not exist");
+                    "ignore_value and ignore_lease require an existing key, but key " + put.key() + " does not exist");
         }
     }
 

@@ -18,10 +18,10 @@ public final class TxnValidator {
     public static void validate(Op.Put put) {
         requireKey(put.key());
         if (put.ignoreValue() && !put.value().isEmpty()) {
-            throw new InvalidRequestException(Kind.VALUE_PROVIDED, "a value is given along with ignore_value");
+            throw new InvalidRequestException(Kind.VALUE_PROVIDED, "a value must not be given with ignore_value");
         }
         if (put.ignoreLease() && put.lease() != 0) {
-            throw new InvalidRequestException(Kind.LEASE_PROVIDED, "a lease is given along with ignore_lease");
+            throw new InvalidRequestException(Kind.LEASE_PROVIDED, "a lease must not be given with ignore_lease");
         }
     }
 
@@ -57,7 +57,7 @@ public final class TxnValidator {
         if (operations > operationsMax || depth > Txn.DEPTH_MAX) {
             throw new InvalidRequestException(
                     Kind.TOO_MANY_OPERATIONS,
-                    operations + " operations, where " + operationsMax + " are left of what a transaction may have");
+                    "the transaction has too many operations or is nested too deeply: " + operations + " operations at depth " + depth + ", with a remaining limit of " + operationsMax);
         }
         for (Compare compare : txn.compares()) {
             requireKey(compare.range().from());
@@ -77,7 +77,7 @@ public final class TxnValidator {
             } else if (op instanceof Op.Nested nested) {
                 checkShape(nested.txn(), operationsLeft, depth + 1);
             } else if (op instanceof Op.Invalid invalid) {
-                throw new InvalidRequestException(invalid.kind(), "an operation that has no meaning");
+                throw new InvalidRequestException(invalid.kind(), "the transaction contains an invalid operation");
             } else {
                 throw new AssertionError(op);
             }
@@ -148,7 +148,7 @@ public final class TxnValidator {
 
         void addPut(Bytes key) {
             if (deletions.contains(key) || !puts.add(key)) {
-                throw new InvalidRequestException(Kind.DUPLICATE_KEY, "key " + key + " is written twice");
+                throw new InvalidRequestException(Kind.DUPLICATE_KEY, "key " + key + " is written twice in one transaction");
             }
         }
     }

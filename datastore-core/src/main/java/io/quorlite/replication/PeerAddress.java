@@ -4,7 +4,7 @@ package io.quorlite.replication;
 public record PeerAddress(String host, int port) {
     public PeerAddress {
         if (host.isBlank() || port < 0 || port > 65535) {
-            throw new IllegalArgumentException("not an address: host='" + host + "' port=" + port);
+            throw new IllegalArgumentException("invalid peer address: host='" + host + "' port=" + port);
         }
     }
 
@@ -23,7 +23,7 @@ public record PeerAddress(String host, int port) {
         try {
             return new PeerAddress(host, Integer.parseInt(text.substring(colon + 1)));
         } catch (NumberFormatException e) {
-            throw new IllegalArgumentException("not a port in '" + text + "'", e);
+            throw new IllegalArgumentException("invalid port in '" + text + "'", e);
         }
     }
 

@@ -130,7 +130,7 @@ public interface Replication extends AutoCloseable {
      */
     default CompletableFuture<Void> fetchDatabase(long leastIndex, Installation installation) {
         return CompletableFuture.failedFuture(
-                new ReplicationException(ReplicationException.Kind.MEMBERSHIP, "there is nobody to copy from"));
+                new ReplicationException(ReplicationException.Kind.MEMBERSHIP, "there is no other member to fetch a snapshot from"));
     }
 
     /**
@@ -140,7 +140,7 @@ public interface Replication extends AutoCloseable {
      * @param meanwhile runs between the stop and the start, while nothing else calls the replica
      */
     default void restart(Runnable meanwhile) throws IOException {
-        throw new IOException("this log cannot be restarted");
+        throw new IOException("this Replication implementation does not support restart");
     }
 
     /** Stops replication: transfers leadership if that is quick, then closes the log. Idempotent. */

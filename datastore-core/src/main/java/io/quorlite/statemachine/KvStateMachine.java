@@ -203,7 +203,7 @@ public final class KvStateMachine {
             throw leaseNotFound(grant.id());
         }
         if (leases.exists(grant.id())) {
-            throw new MvccException(MvccException.Kind.LEASE_EXISTS, "lease " + grant.id() + " is granted already");
+            throw new MvccException(MvccException.Kind.LEASE_EXISTS, "lease " + grant.id() + " already exists");
         }
         Lease lease = new Lease(grant.id(), grant.ttlSeconds(), 0);
         leases.grant(lease);
@@ -243,12 +243,12 @@ public final class KvStateMachine {
         if (revision <= keys.compactRevision()) {
             throw new MvccException(
                     MvccException.Kind.COMPACTED,
-                    "revision " + revision + " is compacted, up to " + keys.compactRevision());
+                    "revision " + revision + " is already compacted; the compacted revision is " + keys.compactRevision());
         }
         if (revision > keys.currentRevision()) {
             throw new MvccException(
                     MvccException.Kind.FUTURE_REVISION,
-                    "revision " + revision + " has not been reached, the newest is " + keys.currentRevision());
+                    "revision " + revision + " is a future revision; the current revision is " + keys.currentRevision());
         }
         keys.compact(revision);
         hash.compacted(revision);

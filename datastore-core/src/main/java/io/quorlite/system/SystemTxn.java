@@ -18,10 +18,10 @@ public record SystemTxn(List<Condition> conditions, List<Change> changes) {
         changes = List.copyOf(changes);
         if (changes.isEmpty() || changes.size() > CHANGES_MAX || conditions.size() > CHANGES_MAX) {
             throw new IllegalArgumentException(
-                    changes.size() + " changes under " + conditions.size() + " conditions; 1 to " + CHANGES_MAX);
+                    "a system transaction needs 1 to " + CHANGES_MAX + " changes and at most " + CHANGES_MAX + " conditions, but has " + changes.size() + " changes and " + conditions.size() + " conditions");
         }
         if (changes.stream().map(Change::name).distinct().count() != changes.size()) {
-            throw new IllegalArgumentException("a record is changed twice");
+            throw new IllegalArgumentException("a system transaction must not change a record twice");
         }
     }
 
@@ -30,7 +30,7 @@ public record SystemTxn(List<Condition> conditions, List<Change> changes) {
         public Condition {
             requireName(name);
             if (version < 0) {
-                throw new IllegalArgumentException("version " + version + " of " + name);
+                throw new IllegalArgumentException("the version of system record " + name + " must not be negative: " + version);
             }
         }
     }
@@ -40,7 +40,7 @@ public record SystemTxn(List<Condition> conditions, List<Change> changes) {
         public Change {
             requireName(name);
             if (value != null && value.length() > VALUE_BYTES_MAX) {
-                throw new IllegalArgumentException(name + " would have " + value.length() + " bytes");
+                throw new IllegalArgumentException("the value of system record " + name + " has " + value.length() + " bytes; the limit is " + VALUE_BYTES_MAX);
             }
         }
     }
@@ -53,7 +53,7 @@ public record SystemTxn(List<Condition> conditions, List<Change> changes) {
     private static void requireName(String name) {
         boolean printable = name.chars().allMatch(c -> c > ' ' && c < 0x7F);
         if (name.isEmpty() || name.length() > NAME_LENGTH_MAX || !printable) {
-            throw new IllegalArgumentException("not a record's name: '" + Bytes.utf8(name) + "'");
+            throw new IllegalArgumentException("invalid system record name '" + Bytes.utf8(name) + "': use 1 to " + NAME_LENGTH_MAX + " printable ASCII characters without spaces");
         }
     }
 }

@@ -27,7 +27,7 @@ public record TlsIdentity(X509ExtendedKeyManager keyManager, X509ExtendedTrustMa
             engine.setUseClientMode(false);
             return engine;
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("the JDK has no TLS", e);
+            throw new IllegalStateException("cannot create a TLS context", e);
         }
     }
 }

@@ -81,7 +81,7 @@ final class CatchUpQueue {
                 return watcher;
             }
         }
-        throw new IllegalStateException("a stream without waiting watches has a turn");
+        throw new IllegalStateException("a stream in the catch-up queue has no lagging watch");
     }
 
     /**

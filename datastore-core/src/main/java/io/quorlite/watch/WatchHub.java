@@ -156,8 +156,8 @@ public final class WatchHub {
                 executor.execute(this::runRound);
             }
         } catch (RejectedExecutionException e) {
-            LOG.warn("catching up was refused by its executor; all watch streams fail", e);
-            fail(new IllegalStateException("no thread to catch up watches", e));
+            LOG.warn("the executor rejected a watch catch-up task; failing all watch streams", e);
+            fail(new IllegalStateException("no thread is available for lagging watches to catch up", e));
         }
     }
 

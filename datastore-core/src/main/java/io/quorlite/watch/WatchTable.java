@@ -84,12 +84,12 @@ final class WatchTable {
 
     private void requireNext(long mainRevision, List<KeyEvent> events) {
         if (mainRevision != revision + 1) {
-            throw new IllegalStateException("revision " + mainRevision + " published after " + revision);
+            throw new IllegalStateException("revision " + mainRevision + " was published out of order, after revision " + revision);
         }
         for (KeyEvent event : events) {
             if (event.kv().modRevision() != mainRevision) {
                 throw new IllegalArgumentException(
-                        "event of revision " + event.kv().modRevision() + " published with " + mainRevision);
+                        "an event of revision " + event.kv().modRevision() + " was published with revision " + mainRevision);
             }
         }
     }
@@ -336,7 +336,7 @@ final class WatchTable {
 
     void reset(long newRevision) {
         if (newRevision < revision) {
-            throw new IllegalStateException("snapshot at revision " + newRevision + " is behind " + revision);
+            throw new IllegalStateException("the snapshot's revision " + newRevision + " is older than the current revision " + revision);
         }
         long next = revision + 1;
         revision = newRevision;

@@ -27,7 +27,7 @@ public record AccessConfig(
 
     public AccessConfig {
         if (bcryptCost < 4 || bcryptCost > 31) {
-            throw new IllegalArgumentException("the cost of bcrypt is 4 to 31, not " + bcryptCost);
+            throw new IllegalArgumentException("the bcrypt cost must be 4 to 31, not " + bcryptCost);
         }
     }
 

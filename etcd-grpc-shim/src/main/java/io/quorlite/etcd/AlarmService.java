@@ -101,7 +101,7 @@ final class AlarmService {
     }
 
     private static RuntimeException noSuch(String what) {
-        return Status.INVALID_ARGUMENT.withDescription("there is no " + what).asRuntimeException();
+        return Status.INVALID_ARGUMENT.withDescription("unknown " + what).asRuntimeException();
     }
 
     private AlarmResponse reply(List<Alarm> alarms) {

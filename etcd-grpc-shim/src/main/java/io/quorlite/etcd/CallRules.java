@@ -105,7 +105,7 @@ enum CallRules {
     static CallRules of(String method) {
         CallRules rule = TABLE.get(method);
         if (rule == null) {
-            throw new IllegalStateException("no rule says who may call " + method);
+            throw new IllegalStateException("no authorization rule is defined for the gRPC method " + method);
         }
         return rule;
     }

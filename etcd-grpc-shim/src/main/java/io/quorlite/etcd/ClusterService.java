@@ -146,7 +146,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
                         : notEnough();
             case NO_NETWORK ->
                 Status.FAILED_PRECONDITION.withDescription(
-                        "this member was started without an address for others, and stays alone");
+                        "cannot add a member: this member was started without a peer address, so no other member" + " can reach it");
         };
         if (!refusal.isOk()) {
             throw refusal.asRuntimeException();

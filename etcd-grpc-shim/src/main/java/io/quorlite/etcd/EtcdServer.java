@@ -59,7 +59,7 @@ public final class EtcdServer implements AutoCloseable {
             server.stop();
             throw e;
         }
-        LOG.info("serving etcd {} on {}", config.version(), server.addresses());
+        LOG.info("serving the etcd {} API on {}", config.version(), server.addresses());
         return new EtcdServer(services, calls, answers, server, clients);
     }
 

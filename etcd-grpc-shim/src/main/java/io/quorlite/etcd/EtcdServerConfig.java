@@ -55,7 +55,7 @@ public record EtcdServerConfig(
             throw new IllegalArgumentException("no address to listen on");
         }
         if (!version.matches("\\d+\\.\\d+\\.\\d+.*")) {
-            throw new IllegalArgumentException("not a version: '" + version + "'");
+            throw new IllegalArgumentException("invalid etcd version '" + version + "': expected major.minor.patch");
         }
         if (watchProgressInterval != null && watchProgressInterval.toMillis() <= 0) {
             throw new IllegalArgumentException("watchProgressInterval must be positive: " + watchProgressInterval);

@@ -80,8 +80,8 @@ final class PasswordLogin {
     }
 
     private AuthException failed(String user) {
-        log.tell("a login as {} was refused: no such user, or another password", Bytes.utf8(user));
-        return new AuthException(Kind.AUTH_FAILED, "no such user, or another password");
+        log.tell("login failed for user {}: unknown user or wrong password", Bytes.utf8(user));
+        return new AuthException(Kind.AUTH_FAILED, "unknown user or wrong password");
     }
 
     private static Throwable unwrap(Throwable failure) {

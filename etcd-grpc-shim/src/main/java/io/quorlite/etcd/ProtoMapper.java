@@ -164,7 +164,7 @@ final class ProtoMapper {
             case WRITE -> Permission.Access.WRITE;
             case READWRITE -> Permission.Access.READWRITE;
             case UNRECOGNIZED ->
-                throw new AuthException(AuthException.Kind.INVALID_AUTH_CHANGE, "a permission to nothing known");
+                throw new AuthException(AuthException.Kind.INVALID_AUTH_CHANGE, "unknown permission type");
         };
         return new Permission(access, bytes(permission.getKey()), bytes(permission.getRangeEnd()));
     }
@@ -361,7 +361,7 @@ final class ProtoMapper {
             out.writeMessage(EVENTS_FIELD, message);
             out.checkNoSpaceLeft();
         } catch (IOException impossible) {
-            throw new UncheckedIOException("the event's own size does not hold it", impossible);
+            throw new UncheckedIOException("the encoded event does not match its computed size", impossible);
         }
         return field;
     }

@@ -97,7 +97,7 @@ final class RangePartEncoder implements RangeSink<RangePartEncoder.Part> {
             out.writeRawBytes(header);
             out.checkNoSpaceLeft();
         } catch (IOException impossible) {
-            throw new UncheckedIOException("the head's own size does not hold it", impossible);
+            throw new UncheckedIOException("the encoded response header does not match its computed size", impossible);
         }
         return bytes;
     }

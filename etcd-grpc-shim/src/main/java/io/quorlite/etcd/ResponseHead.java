@@ -29,7 +29,7 @@ final class ResponseHead {
             unsigned(out, 4, term);
             out.checkNoSpaceLeft();
         } catch (IOException impossible) {
-            throw new UncheckedIOException("the header's own size does not hold it", impossible);
+            throw new UncheckedIOException("the encoded response header does not match its computed size", impossible);
         }
         return bytes;
     }

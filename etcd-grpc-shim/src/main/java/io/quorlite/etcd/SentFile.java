@@ -24,7 +24,7 @@ final class SentFile<R> {
     private static final int PART_BYTES = 32 << 10;
 
     private static final Status TOO_SLOW = Status.DEADLINE_EXCEEDED.withDescription(
-            "the snapshot was taken too slowly: its file fills the member's disk until it is sent");
+            "the snapshot download was aborted because the client read too slowly; its temporary file" + " occupies the member's disk until it is sent");
 
     private final ServerCallStreamObserver<R> client;
     private final Message<R> message;
@@ -111,7 +111,7 @@ final class SentFile<R> {
         ByteBuffer part = ByteBuffer.allocate(length);
         while (part.hasRemaining()) {
             if (file.read(part) < 0) {
-                throw new EOFException("the snapshot ended early");
+                throw new EOFException("unexpected end of the snapshot file");
             }
         }
         return UnsafeByteOperations.unsafeWrap(part.flip());

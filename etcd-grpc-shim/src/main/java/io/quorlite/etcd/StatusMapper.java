@@ -34,7 +34,7 @@ final class StatusMapper {
      * their watches.
      */
     static final Status TOO_MANY_LOGINS =
-            Status.UNAVAILABLE.withDescription("too many passwords wait to be compared; try again later");
+            Status.UNAVAILABLE.withDescription("too many logins are waiting for password verification; try again later");
 
     static final Status NO_SIGNING_KEY =
             Status.UNKNOWN.withDescription("auth: token signing attempted with verify-only key");

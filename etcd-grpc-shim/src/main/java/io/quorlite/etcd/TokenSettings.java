@@ -25,7 +25,7 @@ public final class TokenSettings {
     public static final TokenSettings SIMPLE = new TokenSettings(null, Duration.ZERO);
 
     private static final String FORM =
-            "simple, or jwt,sign-method=RS256,priv-key=FILE and, if wanted, pub-key=FILE and ttl=5m";
+            "expected simple, or jwt,sign-method=RS256,priv-key=FILE with optional pub-key=FILE and ttl=5m";
 
     private static final String METHOD = "sign-method";
     private static final String OWN = "priv-key";
@@ -55,18 +55,18 @@ public final class TokenSettings {
             return SIMPLE;
         }
         if (!kind.equals("jwt")) {
-            throw new IllegalArgumentException(FORM + "; not '" + text + "'");
+            throw new IllegalArgumentException(FORM + "; got '" + text + "'");
         }
         Map<String, String> options = new HashMap<>();
         for (String part : parts) {
             String[] option = part.split("=", 2);
             if (option.length < 2 || !OPTIONS.contains(option[0]) || options.put(option[0], option[1]) != null) {
-                throw new IllegalArgumentException(FORM + "; not '" + part + "'");
+                throw new IllegalArgumentException(FORM + "; the option '" + part + "' is unknown, repeated or has no value");
             }
         }
         String method = options.get(METHOD);
         if (method == null) {
-            throw new IllegalArgumentException(FORM + "; not without " + METHOD);
+            throw new IllegalArgumentException(FORM + "; " + METHOD + " is missing");
         }
         return new TokenSettings(
                 JwtKey.of(method.toUpperCase(Locale.ROOT), file(options.get(OWN)), file(options.get(OPEN))),
@@ -90,7 +90,7 @@ public final class TokenSettings {
         } catch (DateTimeException e) {
             // Fall through to the error below.
         }
-        throw new IllegalArgumentException("ttl is 1s or more, such as 300s, 5m or 1h30m; not " + text);
+        throw new IllegalArgumentException("ttl must be 1s or more, such as 300s, 5m or 1h30m; got " + text);
     }
 
     CallerTokens tokens(Logins logins) {

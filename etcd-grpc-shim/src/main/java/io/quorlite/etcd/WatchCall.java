@@ -98,12 +98,12 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
 
     @Override
     public void onMessage(WatchRequest request) {
-        WatchStream stream = Objects.requireNonNull(watches, "requests are asked for after the stream is open");
+        WatchStream stream = Objects.requireNonNull(watches, "a watch request arrived before the stream was opened");
         switch (request.getRequestUnionCase()) {
             case CREATE_REQUEST -> create(stream, request.getCreateRequest());
             case CANCEL_REQUEST -> stream.cancel(request.getCancelRequest().getWatchId());
             case PROGRESS_REQUEST -> stream.requestProgress();
-            case REQUESTUNION_NOT_SET -> LOG.debug("a watch request of no known kind is ignored, as etcd does");
+            case REQUESTUNION_NOT_SET -> LOG.debug("ignoring a watch request of an unknown type, as etcd does");
         }
         requestDue = true;
         requestNext();
@@ -194,7 +194,7 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
     @Override
     public void fail(Throwable cause) {
         // the store has already logged the cause
-        LOG.debug("a stream of watches is closed because the store cannot serve it", cause);
+        LOG.debug("closing a watch stream because the store cannot serve it", cause);
         Status status = StatusMapper.of(cause);
         // A client resumes after UNAVAILABLE; any other code would end its watch permanently.
         close(

@@ -76,7 +76,7 @@ public final class JsonForm implements HttpForm {
             return many ? messages(type, text(body)) : List.of(message(type, text(body)));
         } catch (IOException | JsonParseException e) {
             throw Status.INVALID_ARGUMENT
-                    .withDescription("no " + type.getName() + " in JSON: " + reason(e))
+                    .withDescription("the request body is not a valid JSON " + type.getName() + ": " + reason(e))
                     .asRuntimeException();
         }
     }
@@ -99,7 +99,7 @@ public final class JsonForm implements HttpForm {
     private static String reason(Exception malformed) {
         String text = String.valueOf(
                 malformed.getCause() instanceof IOException cut ? cut.getMessage() : malformed.getMessage());
-        return text.contains("base64") ? "keys, values and other bytes are to be written in base64" : text;
+        return text.contains("base64") ? "keys, values and other byte fields must be encoded in base64" : text;
     }
 
     /**

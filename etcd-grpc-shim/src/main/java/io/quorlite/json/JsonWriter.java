@@ -119,7 +119,7 @@ final class JsonWriter {
                 put('"');
             }
             case FLOAT, DOUBLE, GROUP ->
-                throw new IllegalArgumentException("there is no JSON for " + field.getFullName());
+                throw new IllegalArgumentException("cannot convert the field " + field.getFullName() + " to JSON: unsupported type");
         }
     }
 

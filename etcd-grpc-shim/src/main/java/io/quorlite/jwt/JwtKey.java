@@ -41,14 +41,14 @@ public final class JwtKey {
         JwtMethod known = JwtMethod.of(method);
         JwtKey key = known.isSymmetric() ? shared(known, own) : pair(known, own, open);
         if (key.signs() && key.read(key.sign(new JsonObject())).isEmpty()) {
-            throw new IllegalArgumentException("the public key is not that of the private key");
+            throw new IllegalArgumentException("the public key does not match the private key");
         }
         return key;
     }
 
     private static JwtKey shared(JwtMethod method, byte @Nullable [] secret) {
         if (secret == null || secret.length == 0) {
-            throw new IllegalArgumentException(method.name() + " needs a private key, of any bytes");
+            throw new IllegalArgumentException(method.name() + " needs a private key: a non-empty shared secret of any bytes");
         }
         Key key = new SecretKeySpec(secret, method.name());
         return new JwtKey(method, key, key);
@@ -63,7 +63,7 @@ public final class JwtKey {
             key = new JwtKey(method, null, keys.publicKey(open));
         } else {
             throw new IllegalArgumentException(
-                    method.name() + " needs a private key, or a public one to know tokens by");
+                    method.name() + " needs a private key to sign tokens, or a public key to only verify them");
         }
         method.require(key.checking);
         return key;
@@ -81,7 +81,7 @@ public final class JwtKey {
      */
     public String sign(JsonObject claims) {
         if (signing == null) {
-            throw new IllegalStateException("a public key signs nothing");
+            throw new IllegalStateException("cannot sign a token with only a public key");
         }
         String signed = header + "." + encode(claims);
         try {
@@ -117,7 +117,7 @@ public final class JwtKey {
         if (read instanceof JsonObject object) {
             return object;
         }
-        throw new IllegalArgumentException("not an object");
+        throw new IllegalArgumentException("the JWT header or payload is not a JSON object");
     }
 
     private static String encode(JsonObject object) {

@@ -42,7 +42,7 @@ enum JwtMethod {
                 return method;
             }
         }
-        throw new IllegalArgumentException("'" + name + "' signs no tokens; HS, RS, PS or ES with 256, 384 or 512 do");
+        throw new IllegalArgumentException("unknown JWT signing method '" + name + "'; use HS, RS, PS or ES with 256, 384 or 512, such as RS256");
     }
 
     boolean isSymmetric() {
@@ -61,7 +61,7 @@ enum JwtMethod {
     void require(Key key) {
         int curve = hashBits == 512 ? P521 : hashBits;
         if (key instanceof ECKey point && point.getParams().getOrder().bitLength() != curve) {
-            throw new IllegalArgumentException(name() + " needs a key of the curve P-" + curve);
+            throw new IllegalArgumentException(name() + " needs a key on the curve P-" + curve);
         }
     }
 

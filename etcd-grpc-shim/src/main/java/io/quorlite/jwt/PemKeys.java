@@ -102,7 +102,7 @@ record PemKeys(String algorithm) {
         if (own instanceof ECPrivateKeyParameters key) {
             return new ECPublicKeyParameters(key.getParameters().getG().multiply(key.getD()), key.getParameters());
         }
-        throw new IllegalArgumentException("a key of another algorithm");
+        throw new IllegalArgumentException("the key is neither an RSA nor an EC key");
     }
 
     /**
@@ -118,7 +118,7 @@ record PemKeys(String algorithm) {
                 }
             }
         }
-        throw new IOException("there is none");
+        throw new IOException("no PEM block of the expected type was found");
     }
 
     private interface Reading<T> {
@@ -130,7 +130,7 @@ record PemKeys(String algorithm) {
             return reading.read();
         } catch (IOException | GeneralSecurityException | RuntimeException e) {
             throw new IllegalArgumentException(
-                    "there is no " + which + " " + algorithm + " key in it that can be read without a password", e);
+                    "the key file contains no readable, unencrypted " + which + " " + algorithm + " key in PEM format", e);
         }
     }
 }

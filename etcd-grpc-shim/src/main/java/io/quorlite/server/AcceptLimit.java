@@ -49,7 +49,7 @@ public final class AcceptLimit extends ChannelInboundHandlerAdapter {
     private void pause(Channel listening) {
         if (told.compareAndSet(false, true)) {
             LOG.warn(
-                    "{} {} have connections open, as many as this process can serve; others wait until some end",
+                    "connection limit reached: {} {} are connected; new connections wait until others close",
                     max,
                     clients);
         }

@@ -64,8 +64,7 @@ final class AnswerMeter {
         if (streams.incrementAndGet() > streamsMax) {
             streams.decrementAndGet();
             call.close(
-                    words.overloaded("clients hold " + streamsMax
-                            + " streams open, which is as many as this member's memory allows"),
+                    words.overloaded("the limit of " + streamsMax + " open streams, which depends on this member's memory, is reached"),
                     new Metadata());
             return new ServerCall.Listener<>() {};
         }
@@ -76,7 +75,7 @@ final class AnswerMeter {
         try {
             return Math.max(BUFFER_BYTES_MIN, ((InputStream) message).available());
         } catch (IOException impossible) {
-            throw new UncheckedIOException("a message that is in memory does not know its size", impossible);
+            throw new UncheckedIOException("cannot determine the size of an in-memory message", impossible);
         }
     }
 

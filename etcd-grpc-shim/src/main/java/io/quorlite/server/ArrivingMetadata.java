@@ -19,7 +19,7 @@ final class ArrivingMetadata extends ChannelInboundHandlerAdapter {
     private static final int COPIES = 2;
 
     private static final String FAREWELL =
-            "the server has no memory left for requests with so much metadata; connect again and try later";
+            "the server does not have enough memory for this much request metadata; reconnect and retry later";
 
     // HTTP/2 frame header: length (3 bytes), type (1), flags (1), stream ID (4).
     private static final int TYPE_AT = 3;
@@ -91,7 +91,7 @@ final class ArrivingMetadata extends ChannelInboundHandlerAdapter {
             taken += (long) COPIES * rest;
         } catch (DatastoreException full) {
             refused = true;
-            connection.close("its requests' metadata find no memory", FAREWELL);
+            connection.close("there is not enough memory for its request metadata", FAREWELL);
         }
     }
 

@@ -184,7 +184,7 @@ public final class ClientConnection {
 
     /** Closes the connection to reclaim the memory of its unread responses. */
     void letGo(String why) {
-        close((unreadBytes() >> 10) + " KiB of answers were not read", why);
+        close("the client left " + (unreadBytes() >> 10) + " KiB of responses unread", why);
     }
 
     /**
@@ -194,7 +194,7 @@ public final class ClientConnection {
      * @param why the text for the client
      */
     void close(String reason, String why) {
-        LOG.warn("the connection from {} is closed, as {}", channel.remoteAddress(), reason);
+        LOG.warn("closing the connection from {} because {}", channel.remoteAddress(), reason);
         channel.eventLoop().execute(() -> {
             ChannelHandlerContext context =
                     http2 == null ? null : channel.pipeline().context(http2);

@@ -87,14 +87,14 @@ public final class ConnectionSecurity {
     }
 
     private void tell(Channel channel, @Nullable String reason) {
-        log.tell("connection from {} refused: {}", channel.remoteAddress(), reason);
+        log.tell("rejected the connection from {}: {}", channel.remoteAddress(), reason);
     }
 
     private @Nullable String refusal(SSLEngine engine) {
         try {
             return check.refusal((X509Certificate) engine.getSession().getPeerCertificates()[0], 0);
         } catch (SSLPeerUnverifiedException e) {
-            return "no certificate was shown";
+            return "the client presented no certificate";
         }
     }
 }

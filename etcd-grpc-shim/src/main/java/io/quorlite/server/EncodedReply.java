@@ -56,7 +56,7 @@ public final class EncodedReply {
 
     public List<byte[]> parts() {
         if (written) {
-            throw new IllegalStateException("written before: its parts are other messages' now");
+            throw new IllegalStateException("the message was already written, and its buffers have been released");
         }
         return parts;
     }

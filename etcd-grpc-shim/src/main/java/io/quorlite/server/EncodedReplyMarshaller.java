@@ -44,7 +44,7 @@ public final class EncodedReplyMarshaller implements MethodDescriptor.Marshaller
         try {
             return EncodedReply.of(stream.readAllBytes(), List.of());
         } catch (IOException e) {
-            throw new UncheckedIOException("reading a message", e);
+            throw new UncheckedIOException("cannot read a gRPC message", e);
         }
     }
 

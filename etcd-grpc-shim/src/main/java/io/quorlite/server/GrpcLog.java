@@ -41,7 +41,7 @@ final class GrpcLog implements Filter {
     @Override
     public boolean isLoggable(LogRecord told) {
         if (told.getThrown() instanceof Http2Exception mistake) {
-            LOG.tell("a client's connection or stream ended, as what it sent is no HTTP/2: {}", mistake.getMessage());
+            LOG.tell("closed a client's connection or stream after an HTTP/2 protocol error: {}", mistake.getMessage());
             return false;
         }
         return before == null || before.isLoggable(told);

@@ -151,7 +151,7 @@ final class HttpCall extends ServerCall<InputStream, InputStream> {
             tracer.outboundUncompressedSize(size);
         } catch (Throwable failure) { // Netty throws an Error if it is out of memory
             parts.release();
-            LOG.warn("an answer of {} could not be written", method.getFullMethodName(), failure);
+            LOG.warn("cannot encode the response of {}", method.getFullMethodName(), failure);
             channel.eventLoop().execute(() -> abandon(unwritten(failure)));
             return;
         }
@@ -161,7 +161,7 @@ final class HttpCall extends ServerCall<InputStream, InputStream> {
 
     private static Status unwritten(Throwable failure) {
         Status status = failure instanceof OutOfMemoryError ? Status.RESOURCE_EXHAUSTED : Status.INTERNAL;
-        return status.withDescription("the answer could not be written; what was asked for may have been done");
+        return status.withDescription("the server could not encode the response; the request may have been applied");
     }
 
     @Override
@@ -218,7 +218,7 @@ final class HttpCall extends ServerCall<InputStream, InputStream> {
         try {
             event.run();
         } catch (RuntimeException broken) {
-            LOG.warn("the service of {} failed", method.getFullMethodName(), broken);
+            LOG.warn("the handler of {} failed", method.getFullMethodName(), broken);
             close(Status.UNKNOWN, new Metadata());
         }
     }

@@ -109,7 +109,7 @@ final class HttpHandler extends ChannelDuplexHandler {
     }
 
     private static String refusal(String page) {
-        return "a web page (" + page + ") asks this, in somebody's browser; pages may once 'cors' has their origin";
+        return "cross-site request from a browser (" + page + ") rejected; to allow it, add the page's origin to the 'cors' setting";
     }
 
     // probes

@@ -51,7 +51,7 @@ final class HttpMethods {
             throw new IllegalArgumentException(path + " calls " + method.name() + ", which is not served");
         }
         if (byPath.put(path, new Served(served, method.form())) != null) {
-            throw new IllegalArgumentException("two families answer " + path);
+            throw new IllegalArgumentException("two service families register the HTTP path " + path);
         }
         // Prefer a unary method's encoding: most methods are unary, so a client with a wrong path expects a unary
         // error.

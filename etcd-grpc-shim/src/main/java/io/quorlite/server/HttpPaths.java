@@ -13,7 +13,7 @@ record HttpPaths(Map<String, ServiceFamily.Probe> probes) {
         for (ServiceFamily family : families) {
             family.probes().forEach((path, probe) -> {
                 if (all.put(path, probe) != null) {
-                    throw new IllegalArgumentException("two families answer " + path);
+                    throw new IllegalArgumentException("two service families register the HTTP path " + path);
                 }
             });
         }

@@ -39,8 +39,8 @@ final class MetadataLimit implements ServerInterceptor {
         if (size <= BYTES_MAX) {
             return next.startCall(call, headers);
         }
-        String reason = "its metadata take " + size + " bytes, and " + BYTES_MAX + " are the most that is served";
-        log.tell("a call from {} refused: {}", call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR), reason);
+        String reason = "its metadata has " + size + " bytes; the limit is " + BYTES_MAX;
+        log.tell("rejected a call from {}: {}", call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR), reason);
         call.close(Status.RESOURCE_EXHAUSTED.withDescription("the request is too large: " + reason), new Metadata());
         return new ServerCall.Listener<>() {};
     }

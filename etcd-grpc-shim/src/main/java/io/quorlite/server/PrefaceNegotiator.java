@@ -133,7 +133,7 @@ final class PrefaceNegotiator implements InternalProtocolNegotiator.ProtocolNego
                     .addAfter(ctx.name(), null, new ArrivingMetadata(connection, http.answers()))
                     .addAfter(ctx.name(), null, new LeavingAnswers(connection));
             if (negotiation == null) {
-                throw new IllegalStateException("bytes came before gRPC began to negotiate");
+                throw new IllegalStateException("received data before gRPC started protocol negotiation");
             }
             ctx.fireUserEventTriggered(InternalProtocolNegotiationEvent.withAttributes(
                     negotiation,

@@ -20,12 +20,12 @@ public final class ProcessFigures {
         ProcessHandle.Info process = ProcessHandle.current().info();
         Optional<Duration> cpu = process.totalCpuDuration();
         if (cpu.isPresent()) {
-            text.counter("process_cpu_seconds_total", "Time that processors spent on this process.")
+            text.counter("process_cpu_seconds_total", "Total CPU time used by this process, in seconds.")
                     .addSeconds(cpu.get().toNanos());
         }
         Optional<Instant> start = process.startInstant();
         if (start.isPresent()) {
-            text.gauge("process_start_time_seconds", "When this process started, since 1970.")
+            text.gauge("process_start_time_seconds", "Start time of this process since the Unix epoch, in seconds.")
                     .addSeconds(TimeUnit.MILLISECONDS.toNanos(start.get().toEpochMilli()));
         }
         memory(text);
@@ -36,10 +36,10 @@ public final class ProcessFigures {
         try {
             for (String line : Files.readAllLines(STATUS)) {
                 if (line.startsWith("VmRSS:")) {
-                    text.gauge("process_resident_memory_bytes", "Memory that this process has in use.")
+                    text.gauge("process_resident_memory_bytes", "Resident memory size of this process, in bytes.")
                             .add(bytes(line));
                 } else if (line.startsWith("VmSize:")) {
-                    text.gauge("process_virtual_memory_bytes", "Addresses that this process has reserved.")
+                    text.gauge("process_virtual_memory_bytes", "Virtual memory size of this process, in bytes.")
                             .add(bytes(line));
                 }
             }
@@ -55,12 +55,12 @@ public final class ProcessFigures {
     private static void descriptors(MetricsText text) {
         Descriptors descriptors = Descriptors.ofThisProcess();
         if (descriptors.open() > 0) {
-            text.gauge("process_open_fds", "Files and sockets that are open.").add(descriptors.open());
-            text.gauge("os_fd_used", "Files and sockets that are open.").add(descriptors.open());
+            text.gauge("process_open_fds", "Number of open file descriptors.").add(descriptors.open());
+            text.gauge("os_fd_used", "Number of open file descriptors.").add(descriptors.open());
         }
         if (descriptors.max() != Long.MAX_VALUE) {
-            text.gauge("process_max_fds", "Files and sockets that may be open.").add(descriptors.max());
-            text.gauge("os_fd_limit", "Files and sockets that may be open.").add(descriptors.max());
+            text.gauge("process_max_fds", "Maximum number of open file descriptors.").add(descriptors.max());
+            text.gauge("os_fd_limit", "Maximum number of open file descriptors.").add(descriptors.max());
         }
     }
 }

@@ -106,7 +106,7 @@ public final class UnaryReplies {
     private Status logged(Throwable failure) {
         Status status = refusals.of(failure);
         if (status.getCode() == Status.Code.UNKNOWN && !isForeseen(failure)) {
-            LOG.warn("call failed with an error that its clients do not know", failure);
+            LOG.warn("a call failed with an unexpected error, which the client receives as UNKNOWN", failure);
         }
         return status;
     }

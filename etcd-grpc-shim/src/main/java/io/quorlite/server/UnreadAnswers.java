@@ -15,12 +15,11 @@ import java.util.concurrent.atomic.LongAdder;
  */
 public final class UnreadAnswers {
     /** The error message for a rejected range. The request had no effect and may be retried. */
-    static final String REFUSAL = "the memory for answers is used up, by this one or by others that clients"
-            + " have yet to read; ask for less at a time, with a limit, or later";
+    static final String REFUSAL = "the memory limit for responses is reached, by this response or by others that clients" + " have not read yet; request fewer keys with a limit, or retry later";
 
     /** The message for a client that is disconnected. */
     static final String FAREWELL =
-            "the server needs the memory of its answers, which this client leaves unread; connect again and read them";
+            "the server closed the connection to free the memory of responses that this client has" + " not read; reconnect and read responses promptly";
 
     /** The fraction of the limit (one quarter) that disconnecting clients aims to free. */
     private static final int FREED_DIVISOR = 4;

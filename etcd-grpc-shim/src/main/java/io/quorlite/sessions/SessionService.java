@@ -22,9 +22,9 @@ public final class SessionService implements BindableService {
     private static final int WAITING_MAX = 8;
 
     private static final Status TOO_LONG =
-            Status.RESOURCE_EXHAUSTED.withDescription("a message has more than " + Frame.MESSAGE_BYTES_MAX + " bytes");
+            Status.RESOURCE_EXHAUSTED.withDescription("the SQL session message exceeds the limit of " + Frame.MESSAGE_BYTES_MAX + " bytes");
     private static final Status NO_ROOM = Status.UNAVAILABLE.withDescription(
-            "what clients of SQL databases say takes all memory for it; connect again later");
+            "the memory limit for requests from SQL clients is reached; reconnect later");
 
     private final SessionHost host;
     private final Supplier<Runnable> access;

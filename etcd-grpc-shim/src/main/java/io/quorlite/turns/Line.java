@@ -132,7 +132,7 @@ public final class Line {
     }
 
     private static DatastoreException lost(Place place) {
-        return new DatastoreException(DatastoreException.Kind.KEY_NOT_FOUND, place.key() + " is gone");
+        return new DatastoreException(DatastoreException.Kind.KEY_NOT_FOUND, "the lock or election key " + place.key() + " was deleted");
     }
 
     private static Txn whileIn(Place place, Op change) {
