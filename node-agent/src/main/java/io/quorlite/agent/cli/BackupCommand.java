@@ -46,7 +46,7 @@ import picocli.CommandLine.Parameters;
 /** {@code backup}: creates, verifies, lists, prunes and schedules single-file backups of the cluster's data. */
 @Command(
         name = "backup",
-        description = "Takes the cluster's data into one file, and says what such files are.",
+        description = "Creates, verifies, lists, prunes and schedules single-file backups of the cluster's data.",
         subcommands = {
             BackupCommand.Create.class,
             BackupCommand.Verify.class,
@@ -63,10 +63,8 @@ final class BackupCommand extends GroupCommand {
     @Command(
             name = "create",
             description = {
-                "Makes a backup of a running node, which goes on serving: all keys with their history, leases, and SQL"
-                        + " databases. It is a SQLite database, is verified, and is there under its name only when it is whole.",
-                "What the cluster keeps for itself is not in it: certificates, their keys, join tokens. What clients"
-                        + " stored is, as it was stored: keep the file as you keep their secrets."
+                "Creates an online backup from a running node: all keys with their history, leases, and" + " SQL databases. The backup is a SQLite database. It gets its final name only after it is" + " complete and verified.",
+                "The backup omits the cluster's certificates, private keys and join tokens. It contains" + " client data as it was stored, including any secrets, so protect the file accordingly."
             })
     static final class Create extends AgentCommand {
         private static final Duration LIMIT = Duration.ofHours(1);
@@ -75,21 +73,19 @@ final class BackupCommand extends GroupCommand {
         @Option(
                 names = {"-f", "--file"},
                 paramLabel = "FILE",
-                description = "Where to: a new file, a directory, or - for standard output (default: a new file named"
-                        + " by the time, in this directory).")
+                description = "The destination: a new file, a directory, or - for standard output (default: a new" + " timestamped file in the current directory).")
         @Nullable String file;
 
         @Option(
                 names = "--format",
                 paramLabel = "FORMAT",
-                description = "quorlite, or etcd for a snapshot that 'etcdutl snapshot restore' takes (default:"
-                        + " ${DEFAULT-VALUE}). 'restore' takes both.")
+                description = "The backup format: quorlite, or etcd for a snapshot that 'etcdutl snapshot restore'" + " accepts (default: ${DEFAULT-VALUE}). 'restore' accepts both.")
         BackupFormat format = BackupFormat.QUORLITE;
 
         @Option(
                 names = "--passphrase-file",
                 paramLabel = "FILE",
-                description = "Encrypt it with the passphrase in the first line of this file.")
+                description = "Encrypt the backup with the passphrase in the first line of this file.")
         @Nullable Path passphraseFile;
 
         @Option(
@@ -97,18 +93,17 @@ final class BackupCommand extends GroupCommand {
                 paramLabel = "DATABASE",
                 split = ",",
                 description =
-                        "Leave this SQL database out, as one that is damaged and that no other node has. The backup"
-                                + " says so.")
+                        "Exclude this SQL database, for example if it is corrupt and no other node has it. The" + " backup records the exclusion.")
         List<String> without = new ArrayList<>();
 
         @Override
         ExitCode execute() throws Exception {
             if (!without.isEmpty() && format != BackupFormat.QUORLITE) {
-                throw new Refusal(ExitCode.USAGE, "--without: a snapshot for etcd has no SQL databases anyway");
+                throw new Refusal(ExitCode.USAGE, "--without cannot be used with --format etcd: an etcd snapshot never contains SQL databases");
             }
             if (passphraseFile != null && (format != BackupFormat.QUORLITE || "-".equals(file))) {
                 throw new Refusal(
-                        ExitCode.USAGE, "--passphrase-file: only a file in this store's own format can be encrypted");
+                        ExitCode.USAGE, "--passphrase-file cannot be used with --format etcd or --file -: only a backup file in" + " the quorlite format can be encrypted");
             }
             Passphrase passphrase = passphraseFile == null ? null : passphrase(passphraseFile);
             AdminClient node = Connection.open(this);
@@ -165,7 +160,7 @@ final class BackupCommand extends GroupCommand {
 
         private void toStandardOutput(AdminClient node) {
             if (Terminal.isInteractive()) {
-                throw new Refusal(ExitCode.USAGE, "A backup is no text for a terminal: send it on with | or >.");
+                throw new Refusal(ExitCode.USAGE, "Cannot write a binary backup to a terminal. Redirect standard output with | or >.");
             }
             ProgressLines progress = new ProgressLines(global.output, err());
             long bytes = download(node, new FileOutputStream(FileDescriptor.out), progress);
@@ -190,7 +185,7 @@ final class BackupCommand extends GroupCommand {
         }
 
         private long download(AdminClient node, OutputStream out, ProgressLines progress) {
-            progress.underWay("copy", "the node copies its data", 0, 0);
+            progress.underWay("copy", "the node is creating the backup", 0, 0);
             long[] received = {0};
             node.download(
                     "POST",
@@ -210,7 +205,7 @@ final class BackupCommand extends GroupCommand {
             while (received < length) {
                 int read = body.read(buffer, 0, (int) Math.min(buffer.length, length - received));
                 if (read < 0) {
-                    throw new EOFException("the backup broke off after " + Sizes.words(received));
+                    throw new EOFException("the backup download ended prematurely after " + Sizes.words(received));
                 }
                 write(out, buffer, read);
                 received += read;
@@ -234,16 +229,16 @@ final class BackupCommand extends GroupCommand {
     @Command(
             name = "verify",
             description =
-                    "Reads a whole backup, or a snapshot of etcd: whether it is as it was made, and each record in it is sound.")
+                    "Verifies the checksum and every record of a backup or an etcd snapshot.")
     static final class Verify extends AgentCommand {
-        @Parameters(paramLabel = "FILE", description = "The backup.")
+        @Parameters(paramLabel = "FILE", description = "The backup file.")
         @SuppressWarnings("NullAway.Init") // picocli sets it
         Path file;
 
         @Option(
                 names = "--passphrase-file",
                 paramLabel = "FILE",
-                description = "Of an encrypted one: what has its passphrase in the first line.")
+                description = "Decrypt the backup with the passphrase in the first line of this file.")
         @Nullable Path passphraseFile;
 
         @Override
@@ -256,7 +251,7 @@ final class BackupCommand extends GroupCommand {
                 Output.machine(out(), global.output, "Backup", verified.fields(file));
             } else {
                 ProgressLines lines = new ProgressLines(this);
-                lines.done("whole", Sizes.words(verified.bytes()) + ", sha256 " + verified.sha256());
+                lines.done("verified", Sizes.words(verified.bytes()) + ", sha256 " + verified.sha256());
                 lines.done("contains", verified.content());
             }
             return ExitCode.OK;
@@ -265,14 +260,13 @@ final class BackupCommand extends GroupCommand {
 
     @Command(
             name = "list",
-            description = "Lists the backups in a directory. Whether one is cut off is seen; 'verify' reads all of it.")
+            description = "Lists the backups in a directory and detects truncated files. Use 'verify' for a full check.")
     static final class Listing extends AgentCommand {
         @Parameters(
                 paramLabel = "DIR",
                 arity = "0..1",
                 description =
-                        "The directory (default: this one, and where this host's node puts those that the cluster makes"
-                                + " by itself).")
+                        "The directory (default: the current directory and the local node's directory for" + " scheduled backups).")
         @Nullable Path directory;
 
         @Override
@@ -342,7 +336,7 @@ final class BackupCommand extends GroupCommand {
     /** Returns the files in a directory that look like backups, sorted by name. */
     static List<Path> candidates(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
-            throw new Refusal(ExitCode.USAGE, "NO_DIRECTORY", "There is no directory " + directory + ".", "");
+            throw new Refusal(ExitCode.USAGE, "NO_DIRECTORY", "Directory " + directory + " does not exist.", "");
         }
         List<Path> found = new ArrayList<>();
         try (Stream<Path> files = Files.list(directory)) {
@@ -357,7 +351,7 @@ final class BackupCommand extends GroupCommand {
 
     static void requireFile(Path file) {
         if (!Files.isRegularFile(file)) {
-            throw new Refusal(ExitCode.USAGE, "NO_FILE", "There is no file " + file + ".", "");
+            throw new Refusal(ExitCode.USAGE, "NO_FILE", "File " + file + " does not exist or is not a regular file.", "");
         }
     }
 
@@ -370,7 +364,7 @@ final class BackupCommand extends GroupCommand {
         try {
             return Passphrase.in(file);
         } catch (NoSuchFileException e) {
-            throw new Refusal(ExitCode.USAGE, "NO_FILE", "There is no file " + file + ".", "");
+            throw new Refusal(ExitCode.USAGE, "NO_FILE", "File " + file + " does not exist.", "");
         } catch (IOException e) {
             throw new Refusal(ExitCode.USAGE, "--passphrase-file: " + Diagnosis.describe(e));
         }
@@ -385,10 +379,7 @@ final class BackupCommand extends GroupCommand {
         if (backup.isFromEtcd()) {
             return describeForEtcd(backup.revision());
         }
-        return "revision " + backup.revision() + " of cluster " + StatusTable.shortId(hex(backup.clusterId()))
-                + ", made on " + backup.member() + " at " + created(backup) + " UTC"
-                + databases(", with ", backup.databases())
-                + databases(", WITHOUT ", backup.leftOut());
+        return "revision " + backup.revision() + " of cluster " + StatusTable.shortId(hex(backup.clusterId())) + ", created on " + backup.member() + " at " + created(backup) + " UTC" + databases(", with ", backup.databases()) + databases(", WITHOUT ", backup.leftOut());
     }
 
     /** Lists the databases by name, or gives their number if there are many. */

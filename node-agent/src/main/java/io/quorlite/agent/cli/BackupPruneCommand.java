@@ -30,23 +30,23 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "prune",
         description = {
-            "Deletes the oldest of the backups that the cluster made by itself, all but the newest.",
-            "Every backup that is kept is verified first. A corrupt one does not count and is not deleted. Other files stay."
+            "Deletes old scheduled backups and keeps the newest ones.",
+            "Every backup that is kept is verified first. A corrupt backup does not count towards" + " --keep and is not deleted. Other files are not touched."
         })
 final class BackupPruneCommand extends AgentCommand {
     @Parameters(
             paramLabel = "DIR",
             arity = "0..1",
-            description = "The directory (default: where this host's node puts them).")
+            description = "The directory (default: the local node's directory for scheduled backups).")
     @Nullable Path directory;
 
-    @Option(names = "--keep", required = true, paramLabel = "N", description = "How many to keep.")
+    @Option(names = "--keep", required = true, paramLabel = "N", description = "The number of backups to keep.")
     int keep;
 
-    @Option(names = "--all", description = "Also those that were made by hand, each cluster's apart.")
+    @Option(names = "--all", description = "Also prune manual backups. --keep applies to each cluster's backups separately.")
     boolean all;
 
-    @Option(names = "--dry-run", description = "Say which would go, and delete nothing.")
+    @Option(names = "--dry-run", description = "List the backups that would be deleted, and delete nothing.")
     boolean dryRun;
 
     @Option(
@@ -64,7 +64,7 @@ final class BackupPruneCommand extends AgentCommand {
     @Override
     ExitCode execute() throws Exception {
         if (keep < 1) {
-            throw new Refusal(ExitCode.USAGE, "--keep: at least 1, not " + keep);
+            throw new Refusal(ExitCode.USAGE, "--keep: must be at least 1, not " + keep);
         }
         List<Stored> surplus = new ArrayList<>();
         int stored = 0;
@@ -106,7 +106,7 @@ final class BackupPruneCommand extends AgentCommand {
                     stored.add(one);
                 }
             } catch (DamagedBackupException e) {
-                err().println(file + " is left: " + e.getMessage());
+                err().println("skipped " + file + ": " + e.getMessage());
             }
         }
         return stored.stream()
@@ -143,9 +143,9 @@ final class BackupPruneCommand extends AgentCommand {
             }
             return true;
         } catch (DamagedBackupException e) {
-            err().println(file + " is left: " + e.getMessage());
+            err().println("skipped " + file + ": " + e.getMessage());
         } catch (WrongPassphraseException e) {
-            err().println(file + " is left: it was encrypted with another passphrase");
+            err().println("skipped " + file + ": it was encrypted with a different passphrase");
         }
         return false;
     }

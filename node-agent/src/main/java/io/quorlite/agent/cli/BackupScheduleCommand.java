@@ -22,10 +22,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "schedule",
         description = {
-            "Shows when the cluster makes backups by itself, where the newest is, and what failed. With an option it is set"
-                    + " for all nodes.",
-            "One node makes them for all, while it can one that does not lead. Where they go is each node's own setting,"
-                    + " backup.directory."
+            "Shows the backup schedule, the latest scheduled backup and any failure. With arguments," + " changes the schedule for all nodes.",
+            "One node, preferably a follower, creates the backups for the whole cluster. It stores" + " them in its own backup.directory."
         })
 final class BackupScheduleCommand extends AgentCommand {
     private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -36,13 +34,13 @@ final class BackupScheduleCommand extends AgentCommand {
         OFF
     }
 
-    @Parameters(paramLabel = "on|off", arity = "0..1", description = "Make backups, or make none any more.")
+    @Parameters(paramLabel = "on|off", arity = "0..1", description = "Enable or disable scheduled backups.")
     @Nullable Switch state;
 
-    @Option(names = "--every", paramLabel = "TIME", description = "How often, such as 12h.")
+    @Option(names = "--every", paramLabel = "TIME", description = "The interval between backups, such as 12h.")
     @Nullable String every;
 
-    @Option(names = "--keep", paramLabel = "N", description = "How many of them to keep.")
+    @Option(names = "--keep", paramLabel = "N", description = "The number of scheduled backups to keep.")
     @Nullable Integer keep;
 
     @Override
@@ -68,14 +66,14 @@ final class BackupScheduleCommand extends AgentCommand {
             return null;
         }
         if (every != null && every.matches("[\\d.\\s]*")) {
-            throw new Refusal(ExitCode.USAGE, "--every: " + every + " of what? Say 12h, or 1d");
+            throw new Refusal(ExitCode.USAGE, "--every: '" + every + "' has no unit; use a duration such as 12h or 1d");
         }
         Duration interval = every == null ? null : Durations.parse("--every", every, "h");
         if (interval != null && !BackupSettings.isInterval(interval)) {
-            throw new Refusal(ExitCode.USAGE, "--every: 5s to 366d, not " + every);
+            throw new Refusal(ExitCode.USAGE, "--every: must be between 5s and 366d, not " + every);
         }
         if (interval != null && state == Switch.OFF) {
-            throw new Refusal(ExitCode.USAGE, "--every and off contradict each other: leave out one of them");
+            throw new Refusal(ExitCode.USAGE, "--every cannot be combined with 'off'; omit one of them");
         }
         Boolean on = state == null ? (interval == null ? null : true) : (Boolean) (state == Switch.ON);
         return new Change(on, interval == null ? null : interval.toSeconds(), keep);
@@ -83,20 +81,20 @@ final class BackupScheduleCommand extends AgentCommand {
 
     private void show(Schedule schedule) {
         BackupStatus status = schedule.status();
-        line("every", schedule.on() ? interval(schedule) : "no backups are made: node-agent backup schedule on");
+        line("every", schedule.on() ? interval(schedule) : "scheduled backups are off; to enable them: node-agent backup schedule on");
         line("last", last(status));
         if (status.file() != null) {
             line("", status.file() + " on " + status.node());
         }
         if (schedule.on()) {
-            line("next", status.underWay() ? "is being made" : next(status));
+            line("next", status.underWay() ? "in progress" : next(status));
         }
         if (status.failure() != null) {
             line("failed", status.failure());
-            line("", "to have them elsewhere, on that node: node-agent config set backup.directory=DIR");
+            line("", "to use another directory, run on the node that failed: node-agent config set backup.directory=DIR");
         }
         if (schedule.on() && !schedule.hereOn()) {
-            line("here", "this node makes none: its backup.schedule is off");
+            line("here", "this node creates no scheduled backups: its backup.schedule is off");
         }
     }
 
@@ -105,19 +103,18 @@ final class BackupScheduleCommand extends AgentCommand {
     }
 
     private static String interval(Schedule schedule) {
-        return Durations.words(Duration.ofSeconds(schedule.every())) + ", and "
-                + (schedule.keep() == 1 ? "the newest is kept" : "the newest " + schedule.keep() + " are kept");
+        return Durations.words(Duration.ofSeconds(schedule.every())) + ", keeping " + (schedule.keep() == 1 ? "the newest backup" : "the newest " + schedule.keep() + " backups");
     }
 
     private static String last(BackupStatus status) {
         return status.age() == null || status.sizeBytes() == null
-                ? "there is none yet"
+                ? "no backup yet"
                 : status.age() + " ago, revision " + status.revision() + ", " + Sizes.words(status.sizeBytes());
     }
 
     private static String next(BackupStatus status) {
         Duration left =
                 status.next() == null ? Duration.ZERO : Duration.between(Instant.now(), Instant.parse(status.next()));
-        return left.toSeconds() > 0 && status.failure() == null ? "in " + Durations.words(left) : "within some minutes";
+        return left.toSeconds() > 0 && status.failure() == null ? "in " + Durations.words(left) : "within a few minutes";
     }
 }

@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
  */
 @Command(
         name = "certs",
-        description = "Shows, renews and revokes certificates; they renew themselves in time.",
+        description = "Shows, renews and revokes certificates. Certificates are renewed automatically before" + " they expire.",
         subcommands = {
             CertsCommand.Status.class,
             CertsCommand.Renew.class,
@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
 final class CertsCommand extends GroupCommand {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
-    @Command(name = "status", description = "Shows the authorities and every certificate that has not ended.")
+    @Command(name = "status", description = "Shows the CAs and all unexpired certificates.")
     static final class Status extends AgentCommand {
         @Override
         ExitCode execute() {
@@ -44,9 +44,8 @@ final class CertsCommand extends GroupCommand {
             }
             Instant now = Instant.now();
             status.authorities()
-                    .forEach(authority -> out().println("CA " + authority.pin() + "\n   " + authority.subject()
-                            + "  ends in " + left(authority.notAfter(), now)));
-            TextTable table = new TextTable("NAME", "ROLE", "KEPT ON", "SERIAL", "ENDS IN", "STATE");
+                    .forEach(authority -> out().println("CA " + authority.pin() + "\n   " + authority.subject() + "  expires in " + left(authority.notAfter(), now)));
+            TextTable table = new TextTable("NAME", "ROLE", "STORED ON", "SERIAL", "EXPIRES IN", "STATE");
             for (CertificateStatus one : status.certificates()) {
                 table.row(
                         one.name(),
@@ -69,7 +68,7 @@ final class CertsCommand extends GroupCommand {
         }
     }
 
-    @Command(name = "renew", description = "Gives this node new certificates now; nothing is restarted.")
+    @Command(name = "renew", description = "Renews this node's certificates now, without a restart.")
     static final class Renew extends AgentCommand {
         @Override
         ExitCode execute() {
@@ -77,7 +76,7 @@ final class CertsCommand extends GroupCommand {
             if (global.output.isMachine()) {
                 Output.reply(out(), global.output, "CertificateRenewal", reply);
             } else if (global.output != OutputForm.QUIET) {
-                out().println("this node's certificates are new; connections that stand go on with the old ones");
+                out().println("renewed this node's certificates; open connections continue to use the old ones");
             }
             return ExitCode.OK;
         }
@@ -85,8 +84,8 @@ final class CertsCommand extends GroupCommand {
 
     private static String rotationText(RotationStatus rotation) {
         String step = rotation.phase().equals("believe")
-                ? "Step 1 of 2: all members trust both CAs and issue new client certificates"
-                : "Step 2 of 2: all members get new certificates, then the old CA is dropped";
+                ? "Step 1 of 2: all nodes trust both CAs and issue new client certificates"
+                : "Step 2 of 2: all nodes get new certificates, then the old CA is dropped";
         String clients =
                 ".\nClients over TCP need the new ca.crt, client.crt and client.key (admins: admin.crt and admin.key) from pki/"
                         + (rotation.clientFilesReady() ? ", which are ready" : ", which are not ready yet")
@@ -94,19 +93,15 @@ final class CertsCommand extends GroupCommand {
                                 ? ""
                                 : ".\nUpdate and restart them by " + rotation.keepOldUntil()
                                         + "; their old files work until then");
-        return "CA " + SpkiPin.parse(rotation.from()).brief() + " is being replaced by "
-                + SpkiPin.parse(rotation.to()).brief() + (rotation.undone() ? " (undone)" : "") + ".\n" + step
-                + (rotation.waitingFor().isEmpty() ? "" : ".\nWaiting for " + String.join(", ", rotation.waitingFor()))
-                + clients + ".\nUndo: node-agent certs rotate-ca --undo";
+        return "CA " + SpkiPin.parse(rotation.from()).brief() + " is being replaced by " + SpkiPin.parse(rotation.to()).brief() + (rotation.undone() ? " (rollback)" : "") + ".\n" + step + (rotation.waitingFor().isEmpty() ? "" : ".\nWaiting for " + String.join(", ", rotation.waitingFor())) + clients + ".\nUndo: node-agent certs rotate-ca --undo";
     }
 
     @Command(
             name = "rotate-ca",
             description =
-                    "Replaces the cluster's CA while everything runs: all believe both, all get new certificates, the old"
-                            + " one goes.")
+                    "Rotates the cluster's CA without downtime: all nodes trust both CAs, then get new" + " certificates, and then drop the old CA.")
     static final class RotateCa extends AgentCommand {
-        @Option(names = "--undo", description = "Go back to the CA that was there before.")
+        @Option(names = "--undo", description = "Roll back to the previous CA.")
         boolean undo;
 
         @Option(
@@ -132,7 +127,7 @@ final class CertsCommand extends GroupCommand {
                 Output.machine(out(), global.output, "Certificates", status);
             } else if (status.rotation() != null) {
                 out().println(NodeNamed.in(rotationText(status.rotation()), global, false));
-                out().println(NodeNamed.in("See how far it is: node-agent certs status", global, false));
+                out().println(NodeNamed.in("Check the progress: node-agent certs status", global, false));
             }
             return ExitCode.OK;
         }
@@ -140,12 +135,12 @@ final class CertsCommand extends GroupCommand {
 
     @Command(
             name = "revoke",
-            description = "Has nobody believe the certificates of a node, a client or an admin any more, from now on.")
+            description = "Revokes the certificates of a node, client or admin. Open connections that use them are" + " closed within seconds.")
     static final class Revoke extends AgentCommand {
-        @Parameters(index = "0", paramLabel = "NAME", description = "The node's name or id, or the holder's name.")
+        @Parameters(index = "0", paramLabel = "NAME", description = "The name or ID of a node, or the name of a client or admin.")
         String name = "";
 
-        @Option(names = "--force", description = "Also where the quorum may be lost by it.")
+        @Option(names = "--force", description = "Proceed even if the cluster may lose quorum.")
         boolean force;
 
         /**
@@ -168,10 +163,9 @@ final class CertsCommand extends GroupCommand {
             if (global.output.isMachine()) {
                 Output.reply(out(), global.output, "CertificateRevocation", reply);
             } else if (global.output != OutputForm.QUIET) {
-                out().println("the certificates of " + name + " are revoked; its connections end within seconds");
+                out().println("revoked the certificates of " + name + "; its connections will be closed within seconds");
                 if (Json.read(reply, Revoked.class).member()) {
-                    out().println("The cluster goes on counting on it until: node-agent remove-node " + name
-                            + global.forThisNode());
+                    out().println("The node is still a cluster member. To remove it: node-agent remove-node " + name + global.forThisNode());
                 }
             }
             return ExitCode.OK;

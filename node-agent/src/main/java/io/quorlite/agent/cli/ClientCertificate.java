@@ -64,7 +64,7 @@ final class ClientCertificate {
             context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
             return context;
         } catch (GeneralSecurityException | IOException | IllegalArgumentException e) {
-            throw new Refusal(ExitCode.IDENTITY, "the certificates for --endpoint cannot be used: " + e.getMessage());
+            throw new Refusal(ExitCode.IDENTITY, "cannot load the TLS certificates for --endpoint: " + e.getMessage());
         }
     }
 
@@ -78,7 +78,7 @@ final class ClientCertificate {
         if (!file.toFile().exists()) {
             throw new Refusal(
                     ExitCode.IDENTITY,
-                    "an https endpoint needs a certificate: there is no " + file + "; give " + option);
+                    "an https endpoint requires TLS certificates, but " + file + " does not exist; specify the file with " + option);
         }
         return TextFile.read(file);
     }

@@ -58,10 +58,8 @@ record ClusterDatabase(java.sql.Connection connection) implements Database {
             throw new Refusal(
                     ExitCode.USAGE,
                     "NO_DATABASE",
-                    "There is no database " + name + ".",
-                    (names.isEmpty() ? "" : "There is: " + String.join(", ", names) + "\n")
-                            + "To make it: node-agent sql --create " + SqlCommand.opening(command, name)
-                            + command.global.forThisNode());
+                    "Database " + name + " does not exist.",
+                    (names.isEmpty() ? "" : "Existing databases: " + String.join(", ", names) + "\n") + "To create it: node-agent sql --create " + SqlCommand.opening(command, name) + command.global.forThisNode());
         }
     }
 
@@ -102,7 +100,7 @@ record ClusterDatabase(java.sql.Connection connection) implements Database {
                 .toList();
         return Objects.requireNonNull(
                 new RemoteProvider().find(new DatabaseUrl(false, hosts, name, options)),
-                "it opens all that are remote");
+                "RemoteProvider must accept every remote database URL");
     }
 
     static List<String> names(AgentCommand command) {

@@ -68,14 +68,14 @@ final class ClusterRestore {
                 ? List.of("The node runs release 0.2 and cannot list the changes to users and SQL databases.")
                 : RestoreChanges.ofRunning(current, StoreContents.of(file));
         if (dryRun) {
-            progress.done("backup is whole", backup.content());
+            progress.done("backup is whole", "backup verified", backup.content());
             foretell(plan, backup, changes);
             return ExitCode.OK;
         }
         changes.forEach(progress::say);
         Confirmation.ask(
                 command,
-                "Replace the " + keys(plan.currentKeys()) + " of the running cluster by the data of " + named + "?");
+                "Replace the " + keys(plan.currentKeys()) + " of the running cluster with the data in " + named + "?");
         long revision = Json.read(send(options), RestoreRoute.Restored.class).revision();
         progress.done("backup restored", backup.content());
         report(revision, plan, backup, changes);
@@ -96,28 +96,22 @@ final class ClusterRestore {
             throw new Refusal(
                     ExitCode.REFUSED_UNSAFE,
                     "OTHER_CLUSTER",
-                    "Refused: the backup is one of another cluster, or of this one before it was made anew.",
-                    "If it is the right one: --other-cluster");
+                    "Refused: the backup belongs to a different cluster, or to this cluster before it was recreated.",
+                    "To restore it anyway, add --other-cluster.");
         }
         if (!plan.silent().isEmpty() && !options.unreachableMembers()) {
             throw new Refusal(
                     ExitCode.REFUSED_UNSAFE,
                     "NODE_SILENT",
-                    "Refused: " + String.join(", ", plan.silent())
-                            + " does not answer. It does not run, or its version cannot do this.",
-                    "Start or upgrade it. If it is only stopped, it loads the data when it starts: --without-unreachable");
+                    "Refused: no response from " + String.join(", ", plan.silent()) + ". The node is down, or its version does not support restoring a running cluster.",
+                    "Start or upgrade the node. If it is only stopped, add --without-unreachable: it then" + " loads the restored data when it starts.");
         }
     }
 
     private void foretell(RestorePlan plan, VerifiedFile backup, List<String> changes) throws IOException {
         boolean countable = !EtcdSnapshot.isOne(file);
         long keys = countable ? BackupFile.keys(file) : 0;
-        progress.say("Would replace the " + keys(plan.currentKeys()) + " of the running cluster, at revision "
-                + plan.currentRevision() + ", by " + (countable ? "the " + keys : "those") + " of the backup ("
-                + Sizes.words(backup.bytes())
-                + "), on all nodes. What was written after revision " + backup.revision()
-                + " would be gone. Revisions would continue at about " + plan.revision()
-                + ", and older ones count as compacted.");
+        progress.say("Would replace the " + keys(plan.currentKeys()) + " of the running cluster, at revision " + plan.currentRevision() + ", with " + (countable ? "the " + keys : "those") + " in the backup (" + Sizes.words(backup.bytes()) + "), on all nodes. Writes after revision " + backup.revision() + " would be lost. Revisions would continue at about " + plan.revision() + ", and older revisions would count as compacted.");
         changes.forEach(progress::say);
         progress.say("Nothing was changed.");
         Map<String, Object> result = result(true, plan.revision(), plan, backup, changes);
@@ -129,9 +123,8 @@ final class ClusterRestore {
     }
 
     private void report(long revision, RestorePlan plan, VerifiedFile backup, List<String> changes) {
-        progress.say("The cluster goes on at revision " + revision + ".");
-        progress.say("What was there before is a backup on each node, in its data directory: db/before-" + revision
-                + ".db. To have it back, restore that file. The last three are kept.");
+        progress.say("The cluster continues at revision " + revision + ".");
+        progress.say("Each node saved the previous data as a backup in its data directory: db/before-" + revision + ".db. To undo this restore, restore that file. The last three such backups are kept.");
         progress.result("Restoration", result(false, revision, plan, backup, changes));
         if (command.global.output == OutputForm.QUIET) {
             command.out().println(revision);
@@ -184,12 +177,12 @@ final class ClusterRestore {
         try {
             RestoreProgress all = node.get(RestoreRoute.PATH, RestoreProgress.class, CALL);
             if (all.bytes() == 0 || all.sentBytes() == all.bytes()) {
-                progress.underWay("load", "the nodes check the backup, or load it", 0, 0);
+                progress.underWay("load", "the nodes are verifying or loading the backup", 0, 0);
             } else {
-                underWay("distribute", "the nodes keep", all.sentBytes(), all.bytes());
+                underWay("distribute", "distributing the backup to the nodes", all.sentBytes(), all.bytes());
             }
         } catch (Refusal e) {
-            progress.underWay("load", "the nodes load the backup", 0, 0); // the node may not respond while it loads
+            progress.underWay("load", "the nodes are loading the backup", 0, 0); // the node may not respond while it loads
         }
     }
 

@@ -8,7 +8,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "completion",
-        description = "Prints what makes a shell complete this command: source <(node-agent completion bash)")
+        description = "Prints a shell completion script. To load it: source <(node-agent completion bash)")
 final class CompletionCommand extends AgentCommand {
     /** The supported shells. bash and zsh share one script, which loads zsh's bashcompinit itself. */
     enum Shell {
@@ -17,7 +17,7 @@ final class CompletionCommand extends AgentCommand {
         FISH
     }
 
-    @Parameters(index = "0", paramLabel = "SHELL", description = "bash, zsh or fish.")
+    @Parameters(index = "0", paramLabel = "SHELL", description = "The shell: bash, zsh or fish.")
     Shell shell = Shell.BASH;
 
     @Override

@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
 /** {@code config}: shows, validates and changes a node's configuration files. The node need not be running. */
 @Command(
         name = "config",
-        description = "Shows, checks and changes the node's settings.",
+        description = "Shows, validates and changes the node's settings.",
         subcommands = {
             ConfigCommand.Show.class,
             ConfigCommand.Validate.class,
@@ -36,7 +36,7 @@ final class ConfigCommand extends GroupCommand {
         @Mixin
         final ConfigOptions options = new ConfigOptions();
 
-        @Option(names = "--origin", description = "Also where each comes from.")
+        @Option(names = "--origin", description = "Also show where each value comes from.")
         boolean origin;
 
         @Override
@@ -72,7 +72,7 @@ final class ConfigCommand extends GroupCommand {
         }
     }
 
-    @Command(name = "validate", description = "Checks the settings; exits with 2 where they cannot be used.")
+    @Command(name = "validate", description = "Validates the settings. Exits with 2 if they are invalid.")
     static final class Validate extends AgentCommand {
         @Mixin
         final ConfigOptions options = new ConfigOptions();
@@ -81,7 +81,7 @@ final class ConfigCommand extends GroupCommand {
         ExitCode execute() {
             DataFolder folder = new DataFolder(options.dataDirectory(this, folder().root()));
             if (options.config != null && !java.nio.file.Files.exists(options.config)) {
-                throw new Refusal(ExitCode.USAGE, "there is no file " + options.config);
+                throw new Refusal(ExitCode.USAGE, "configuration file " + options.config + " does not exist");
             }
             NodeSettings.of(load(this, options), folder.root(), "", "");
             if (global.output.isMachine()) {
@@ -97,7 +97,7 @@ final class ConfigCommand extends GroupCommand {
         }
     }
 
-    @Command(name = "default", description = "Shows the defaults with what each is for, as a file to start from.")
+    @Command(name = "default", description = "Prints the default settings with their descriptions, as a template for a configuration file.")
     static final class Default extends AgentCommand {
         @Override
         ExitCode execute() {

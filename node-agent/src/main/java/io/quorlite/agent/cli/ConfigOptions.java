@@ -21,127 +21,123 @@ final class ConfigOptions {
             description = "The configuration file (default: config.yaml in the data directory).")
     @Nullable Path config;
 
-    @Option(names = "--name", description = "This node's name (default: default).")
+    @Option(names = "--name", description = "This node's name, fixed by init or join (default: the host name; 'default' for run).")
     @Nullable String name;
 
     @Option(
             names = "--advertise",
             paramLabel = "HOST",
-            description = "The address, or name, at which others reach this node.")
+            description = "The address or host name at which other nodes and clients reach this node.")
     @Nullable String advertise;
 
     @Option(
             names = "--listen-client",
             paramLabel = "HOST:PORT",
-            description = "Where it serves the etcd v3 API (default: 127.0.0.1:2379).")
+            description = "The listen addresses of the etcd v3 API, separated by commas (default: port 2379;" + " 127.0.0.1:2379 for run).")
     @Nullable String listenClient;
 
     @Option(
             names = "--listen-peer",
             paramLabel = "HOST:PORT",
-            description = "Where it listens for its peers (default: its address in --initial-cluster).")
+            description = "The listen address for Raft traffic (default: port 2380, or this node's address in" + " --initial-cluster).")
     @Nullable String listenPeer;
 
     @Option(
             names = "--listen-admin",
             paramLabel = "HOST:PORT",
-            description = "Where it serves its admin API over TLS (default: port 2382 of its address).")
+            description = "The listen address of the admin API, which uses TLS (default: port 2382 of this node's address).")
     @Nullable String listenAdmin;
 
     @Option(
             names = "--cors",
             paramLabel = "ORIGIN",
-            description = "Whose web pages may use the etcd API from their readers' browsers, such as"
-                    + " https://ui.example.org (default: none).")
+            description = "The CORS origins that may use the etcd API, such as https://ui.example.org, or * for all" + " (default: none).")
     @Nullable String cors;
 
-    @Option(names = "--voters", paramLabel = "N", description = "How many members vote: 3, 5 or 7 (default: 3).")
+    @Option(names = "--voters", paramLabel = "N", description = "The target number of voters: 3, 5 or 7 (default: 3).")
     @Nullable String voters;
 
-    @Option(names = "--standbys", paramLabel = "N", description = "How many wait to take a vote (default: 3).")
+    @Option(names = "--standbys", paramLabel = "N", description = "The target number of standbys, which can be promoted to replace a voter: 0 to 6 (default: 3).")
     @Nullable String standbys;
 
-    @Option(names = "--failure-domain", paramLabel = "NAME", description = "What fails together with this node.")
+    @Option(names = "--failure-domain", paramLabel = "NAME", description = "This node's failure domain, such as a rack or site.")
     @Nullable String failureDomain;
 
     @Option(
             names = "--election-timeout",
             paramLabel = "MILLIS",
             description =
-                    "How long an election may take; a leader that only falls silent is replaced after four to eight times"
-                            + " that (default: 500).")
+                    "The Raft election timeout; an unresponsive leader is replaced after four to eight times" + " this value (default: 500ms).")
     @Nullable String electionTimeout;
 
     @Option(
             names = "--watch-progress-notify-interval",
             paramLabel = "DURATION",
-            description = "How often a silent watch that wants it is told of progress (default: 1m).")
+            description = "The interval of progress notifications on idle watches that request them (default: 1m).")
     @Nullable String watchProgressInterval;
 
     @Option(
             names = "--quota",
             paramLabel = "SIZE",
-            description = "How large the data may grow before writes are refused (default: 8GiB).")
+            description = "The storage quota for keys and their history, above which writes are rejected (default: 8GiB).")
     @Nullable String quota;
 
     @Option(
             names = "--sql-quota",
             paramLabel = "SIZE",
-            description = "How large SQL databases may grow together; 0: as large as the disk has room (default: 0).")
+            description = "The storage quota for all SQL databases together; 0 means no quota (default: 0).")
     @Nullable String sqlQuota;
 
     @Option(
             names = "--snapshot-entries",
             paramLabel = "N",
-            description = "After how many log entries the Raft log is compacted (default: 10000).")
+            description = "The number of entries between compactions of the Raft log (default: 10000).")
     @Nullable String snapshotEntries;
 
     @Option(
             names = "--log-tail-entries",
             paramLabel = "N",
-            description = "How many of them are kept for members that lag a little (default: 5000).")
+            description = "The number of entries that a Raft log compaction keeps for lagging nodes (default: 5000).")
     @Nullable String logTailEntries;
 
     @Option(
             names = "--max-request-bytes",
             paramLabel = "SIZE",
-            description = "How large a write may be, the same for all members (default: 1.5MiB).")
+            description = "The maximum size of a write request; use the same value on all nodes (default: 1.5MiB).")
     @Nullable String maxRequestBytes;
 
     @Option(
             names = "--max-txn-ops",
             paramLabel = "N",
-            description = "How many operations a transaction may have (default: 128).")
+            description = "The maximum number of operations in an etcd transaction (default: 128).")
     @Nullable String maxTxnOps;
 
     @Option(
             names = "--auto-compaction-mode",
             paramLabel = "MODE",
-            description = "What the retention counts: periodic for time, revision for revisions (default: periodic).")
+            description = "The unit of the compaction retention: periodic for time, revision for revisions" + " (default: periodic).")
     @Nullable String compactionMode;
 
     @Option(
             names = "--auto-compaction-retention",
             paramLabel = "N",
             description =
-                    "How much history is kept, such as 8h or 10000 revisions; older one the leader compacts. 0: none"
-                            + " is compacted by itself, as a Kubernetes API server does that (default: 0).")
+                    "The history that automatic compaction keeps, such as 8h or 10000 revisions; 0 disables" + " it, which suits Kubernetes because its API server compacts (default: 0).")
     @Nullable String compactionRetention;
 
     @Option(
             names = "--auth-token",
             paramLabel = "KIND",
-            description = "How users who gave their password are known from then on: simple, or"
-                    + " jwt,sign-method=RS256,priv-key=FILE, the same for all members (default: simple).")
+            description = "The type of authentication token: simple, or jwt,sign-method=RS256,priv-key=FILE; use" + " the same value on all nodes (default: simple).")
     @Nullable String authToken;
 
-    @Option(names = "--log-level", paramLabel = "LEVEL", description = "error, warn, info, debug or trace.")
+    @Option(names = "--log-level", paramLabel = "LEVEL", description = "The log level: error, warn, info, debug or trace (default: info).")
     @Nullable String logLevel;
 
     @Option(
             names = "--log-format",
             paramLabel = "FORMAT",
-            description = "text, or json: an object on each line (default: text).")
+            description = "The log format: text, or json for one object per line (default: text).")
     @Nullable String logFormat;
 
     /**

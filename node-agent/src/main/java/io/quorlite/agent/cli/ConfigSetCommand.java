@@ -29,9 +29,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "set",
         description = {
-            "Changes settings: at once where the node runs and they can be (log.level, storage.quotaBytes), else with"
-                    + " its next start. Kept in config.d/90-set.yaml beside the configuration file.",
-            "After changes of the files by hand: kill -HUP, or systemctl reload."
+            "Changes settings, and saves them in config.d/90-set.yaml next to the configuration file." + " A running node applies log.level, log.format, storage.*, compaction.* and backup.*" + " immediately. Other settings need a restart.",
+            "After you edit a configuration file by hand, reload it with kill -HUP or systemctl reload."
         })
 final class ConfigSetCommand extends AgentCommand {
     /** The settings that {@code init} or {@code join} fixes permanently. */
@@ -45,7 +44,7 @@ final class ConfigSetCommand extends AgentCommand {
     @Mixin
     final ConfigFile options = new ConfigFile();
 
-    @Parameters(arity = "1..*", paramLabel = "KEY=VALUE", description = "Such as log.level=debug; see: config default.")
+    @Parameters(arity = "1..*", paramLabel = "KEY=VALUE", description = "The settings to change, such as log.level=debug. 'config default' lists all keys.")
     List<String> assignments = new ArrayList<>();
 
     /** The node's response to a configuration reload. */
@@ -76,13 +75,12 @@ final class ConfigSetCommand extends AgentCommand {
             }
             Key key = ConfigFiles.key(assignment.substring(0, equals).strip());
             if (SETTLED.contains(key)) {
-                throw new Refusal(ExitCode.USAGE, key.path() + " is settled by init or join and cannot be changed");
+                throw new Refusal(ExitCode.USAGE, key.path() + " is fixed by init or join and cannot be changed");
             }
             if (RECORDED.contains(key)) {
                 throw new Refusal(
                         ExitCode.USAGE,
-                        key.path()
-                                + " is the cluster's, recorded by its first node at init; it cannot be changed here");
+                        key.path() + " is a cluster-wide setting that the first node stores at init; config set cannot change it");
             }
             wanted.put(key, assignment.substring(equals + 1).strip());
         }
@@ -105,7 +103,7 @@ final class ConfigSetCommand extends AgentCommand {
                     .findFirst()
                     .orElse(null);
             if (change == null) {
-                states.put(key, "unchanged: what the node has is the same, or an option or variable goes before it");
+                states.put(key, "unchanged: the node already has this value, or an option or environment variable overrides it");
             } else if (change.state() == State.APPLIED) {
                 states.put(key, "applied");
             } else {

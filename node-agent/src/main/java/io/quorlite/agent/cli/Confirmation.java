@@ -30,11 +30,11 @@ final class Confirmation {
         }
         Console console = System.console();
         if (console == null) {
-            throw new Refusal(ExitCode.USAGE, "NOT_CONFIRMED", question + " Nobody is there to ask: say --yes.", "");
+            throw new Refusal(ExitCode.USAGE, "NOT_CONFIRMED", question + " Cannot ask for confirmation without a terminal; add --yes to confirm.", "");
         }
         String answer = console.readLine("%s [y/N] ", question);
         if (answer == null || !answer.strip().toLowerCase(Locale.ROOT).startsWith("y")) {
-            throw new Refusal(ExitCode.INTERRUPTED, "NOT_CONFIRMED", "Nothing was done.", "");
+            throw new Refusal(ExitCode.INTERRUPTED, "NOT_CONFIRMED", "Cancelled. Nothing was changed.", "");
         }
     }
 }

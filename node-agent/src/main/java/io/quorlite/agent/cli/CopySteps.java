@@ -17,7 +17,7 @@ import java.util.Map;
 
 /** The steps and output that {@code import} and {@code export} share. An instance serves one run. */
 final class CopySteps {
-    private static final String AGAIN = "Run the same command again: it goes on, and copies only what is different.";
+    private static final String AGAIN = "Run the same command again to resume; it copies only the differences.";
 
     /** The minimum interval between progress updates. */
     private static final long WORD_NANOS = 500_000_000;
@@ -66,24 +66,21 @@ final class CopySteps {
             throw new Refusal(
                     ExitCode.REFUSED_UNSAFE,
                     "TOO_LARGE",
-                    "Refused: " + target.name() + " takes keys with their values up to 1.5 MiB. "
-                            + count(contents.tooLarge().count(), "larger one") + ": " + contents.tooLarge()
-                            + ". Nothing was changed.",
-                    "Make them smaller or delete them at the source, or leave them out with --prefix.");
+                    "Refused: " + target.name() + " limits a key with its value to 1.5 MiB. Found " + count(contents.tooLarge().count(), "larger key") + ": " + contents.tooLarge() + ". Nothing was changed.",
+                    "Shrink or delete these keys in the source, or exclude them with --prefix.");
         }
         if (contents.keys() == 0) {
-            throw new Refusal(ExitCode.USAGE, "NOTHING_THERE", "There are no such keys in " + source.name() + ".", "");
+            throw new Refusal(ExitCode.USAGE, "NOTHING_THERE", "No matching keys found in " + source.name() + ".", "");
         }
         lines.done(
                 "to copy",
                 count(contents.keys(), "key") + ", " + Sizes.words(contents.bytes())
-                        + (contents.leased() == 0 ? "" : ", expiring: " + number(contents.leased())));
+                        + (contents.leased() == 0 ? "" : ", " + number(contents.leased()) + " with a lease"));
         return contents;
     }
 
     void foretell(String kind) {
-        lines.say("Nothing was changed."
-                + (target.isBegun() ? " A copy that was interrupted would be gone on with." : ""));
+        lines.say("Nothing was changed." + (target.isBegun() ? " An interrupted copy would be resumed." : ""));
         lines.result(kind, Map.of("type", "result", "dryRun", true, "source", source.name(), "target", target.name()));
     }
 
@@ -98,7 +95,7 @@ final class CopySteps {
             return copied(contents);
         } catch (Refusal e) {
             throw e.hint().isEmpty() && e.exitCode() != ExitCode.CONFLICT
-                    ? new Refusal(e.exitCode(), e.code(), "The copy is not finished: " + e.getMessage(), AGAIN)
+                    ? new Refusal(e.exitCode(), e.code(), "The copy is incomplete: " + e.getMessage(), AGAIN)
                     : e;
         } finally {
             forget(interrupted);
@@ -115,7 +112,7 @@ final class CopySteps {
 
     private Comparison copied(Contents contents) {
         if (target.isBegun()) {
-            lines.say("A copy that was interrupted is gone on with.");
+            lines.say("Resuming an interrupted copy.");
         }
         long written = copier.copy(keys -> underWay("copy", "copying", keys, contents));
         lines.done("copied", count(written, "key") + " to " + target.name());
@@ -124,26 +121,21 @@ final class CopySteps {
             throw new Refusal(
                     ExitCode.CORRUPTION,
                     "DIFFERENT",
-                    count(comparison.wrong().count(), "key") + " not the same in " + target.name() + " as in "
-                            + source.name() + ": " + comparison.wrong() + ". Does somebody else write there already?",
+                    "Found " + count(comparison.wrong().count(), "mismatched key") + " between " + target.name() + " and " + source.name() + ": " + comparison.wrong() + ". Is another client already writing to the target?",
                     AGAIN);
         }
         if (!comparison.changed().isEmpty()) {
             throw new Refusal(
                     ExitCode.CORRUPTION,
                     "SOURCE_CHANGED",
-                    count(comparison.changed().count(), "key") + " changed in " + source.name()
-                            + " since it was copied: " + comparison.changed() + ".",
-                    "Stop what writes there, such as the API servers. " + AGAIN);
+                    count(comparison.changed().count(), "key") + " changed in " + source.name() + " after being copied: " + comparison.changed() + ".",
+                    "Stop the clients that write to the source, such as the API servers. " + AGAIN);
         }
         keepReceipt();
         finish();
         lines.done(
                 "compared",
-                count(comparison.keys(), "key") + " equal, with values and leases"
-                        + (comparison.expired() == 0
-                                ? ""
-                                : "; " + number(comparison.expired()) + " expired meanwhile"));
+                count(comparison.keys(), "key") + " identical, including values and leases" + (comparison.expired() == 0 ? "" : "; " + number(comparison.expired()) + " expired during the copy"));
         return comparison;
     }
 
@@ -178,8 +170,7 @@ final class CopySteps {
             throw new Refusal(
                     e.exitCode(),
                     e.code(),
-                    "All keys are copied and equal. Whether the copy's own key was deleted at the end is not known: "
-                            + e.getMessage(),
+                    "All keys were copied and verified, but the marker key of the unfinished copy may not" + " have been deleted from the target: " + e.getMessage(),
                     "Run the same command again.");
         }
     }
@@ -208,15 +199,14 @@ final class CopySteps {
     long warnOfRevisions(Comparison comparison, String remedy) {
         long behind = comparison.revision() - targetRevision;
         if (behind > 0) {
-            lines.say("Clients know revision " + comparison.revision() + " of the source, and the copy is at "
-                    + targetRevision + ": those that are not started anew would miss changes. " + remedy);
+            lines.say("The source is at revision " + comparison.revision() + ", but the target is only at revision " + targetRevision + ". Restart all clients, otherwise their watches will miss changes. " + remedy);
         }
         return behind;
     }
 
     void report(String kind, Contents contents, Comparison comparison) {
         double seconds = (System.nanoTime() - startNanos) / 1e9;
-        lines.say(String.format(Locale.ROOT, "%s moved in %.1f s.", count(comparison.keys(), "key"), seconds));
+        lines.say(String.format(Locale.ROOT, "Copied %s in %.1f s.", count(comparison.keys(), "key"), seconds));
         Map<String, Object> result = new LinkedHashMap<>();
         result.put("type", "result");
         result.put("dryRun", false);

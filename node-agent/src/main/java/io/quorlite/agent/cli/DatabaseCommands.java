@@ -57,7 +57,7 @@ final class DatabaseCommands {
         }
     }
 
-    @Command(name = "drop", description = "Deletes an SQL database with all that is in it, on all nodes.")
+    @Command(name = "drop", description = "Deletes an SQL database and all its data, on all nodes.")
     static final class Drop extends AgentCommand {
         @Parameters(index = "0", paramLabel = "DATABASE")
         String name = "";
@@ -66,14 +66,14 @@ final class DatabaseCommands {
         ExitCode execute() {
             AdminClient node = Connection.open(this);
             if (!ClusterDatabase.names(this).contains(name)) {
-                throw new Refusal(ExitCode.USAGE, "NO_DATABASE", "There is no database " + name + ".", "");
+                throw new Refusal(ExitCode.USAGE, "NO_DATABASE", "Database " + name + " does not exist.", "");
             }
-            Confirmation.ask(this, "Delete the database " + name + " with all that is in it?");
+            Confirmation.ask(this, "Delete database " + name + " and all its data?");
             String left = node.call("DELETE", DatabaseRoutes.pathOf(name), null, timeout(CALL));
             if (global.output.isMachine()) {
                 Output.machine(out(), global.output, "DatabaseList", Json.read(left, DatabaseRoutes.Names.class));
             } else if (global.output != OutputForm.QUIET) {
-                out().println("The database " + name + " is deleted.");
+                out().println("Deleted database " + name + ".");
             }
             return ExitCode.OK;
         }
@@ -82,8 +82,7 @@ final class DatabaseCommands {
     @Command(
             name = "import",
             description = {
-                "Makes a replicated database of a SQLite file, and compares them table by table. The file is only read, and may be"
-                        + " in use: what is written to it meanwhile stays behind."
+                "Imports a SQLite file into a replicated database, and compares the two table by table." + " The file is only read and may be in use, but changes made during the import are not" + " copied."
             })
     static final class Import extends AgentCommand {
         @Parameters(index = "0", paramLabel = "FILE", description = "The SQLite file.")
@@ -93,7 +92,7 @@ final class DatabaseCommands {
         @Parameters(
                 index = "1",
                 paramLabel = "DATABASE",
-                description = "What the database is to be called; it is new, or empty.")
+                description = "The name of the target database, which must be new or empty.")
         String name = "";
 
         @Override
@@ -110,7 +109,7 @@ final class DatabaseCommands {
                 transfer.copy();
                 lines.done("copied", words(tables) + " to the database " + name);
                 transfer.compare();
-                lines.done("compared", words(tables) + ": equal");
+                lines.done("compared", words(tables) + ": identical");
                 lines.say("To use it:  node-agent sql " + SqlCommand.opening(this, name) + global.forThisNode());
                 lines.result("DatabaseImport", Map.of("database", name, "tables", tables));
                 return ExitCode.OK;
@@ -130,9 +129,7 @@ final class DatabaseCommands {
                     why.exitCode(),
                     why.code(),
                     String.valueOf(why.getMessage()),
-                    (why.hint().isEmpty() ? "" : why.hint() + "\n")
-                            + "What was copied is still there; to delete the database:  node-agent sql drop " + name
-                            + global.forThisNode());
+                    (why.hint().isEmpty() ? "" : why.hint() + "\n") + "The partly imported database was kept. To delete it:  node-agent sql drop " + name + global.forThisNode());
         }
 
         private static String words(Map<String, Long> tables) {
@@ -161,20 +158,20 @@ final class DatabaseCommands {
 
     @Command(
             name = "export",
-            description = "Writes an ordinary SQLite file with all that a database has, as it is at one moment.")
+            description = "Exports a consistent snapshot of a database as an ordinary SQLite file.")
     static final class Export extends AgentCommand {
         private static final int BUFFER_BYTES = 64 << 10;
 
         @Parameters(index = "0", paramLabel = "DATABASE")
         String name = "";
 
-        @Parameters(index = "1", paramLabel = "FILE", description = "The file to be made, or a folder for it.")
+        @Parameters(index = "1", paramLabel = "FILE", description = "The file to create, or a directory in which to create it.")
         @SuppressWarnings("NullAway.Init") // picocli sets it
         Path file;
 
         @Option(
                 names = "--stale",
-                description = "Takes what this node has, also where it cannot ask the others, or has lost some.")
+                description = "Export this node's local replica, even if the node has no quorum or the replica is incomplete.")
         boolean stale;
 
         @Override
@@ -182,7 +179,7 @@ final class DatabaseCommands {
             Path target = NewFile.at(file, name + ".db");
             Path unfinished = target.resolveSibling(target.getFileName() + ".part");
             ProgressLines lines = new ProgressLines(this);
-            lines.underWay("copy", "the node copies the database", 0, 0);
+            lines.underWay("copy", "the node is copying the database", 0, 0);
             try {
                 Connection.open(this)
                         .download(
@@ -209,7 +206,7 @@ final class DatabaseCommands {
                 for (long received = 0; received < length; ) {
                     int read = body.read(buffer, 0, (int) Math.min(buffer.length, length - received));
                     if (read < 0) {
-                        throw new EOFException("the file broke off after " + Sizes.words(received));
+                        throw new EOFException("the database download ended prematurely after " + Sizes.words(received));
                     }
                     out.write(buffer, 0, read);
                     received += read;

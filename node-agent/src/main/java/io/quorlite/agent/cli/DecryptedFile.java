@@ -56,7 +56,7 @@ final class DecryptedFile implements AutoCloseable {
             throw new Refusal(
                     ExitCode.TOKEN,
                     "WRONG_PASSPHRASE",
-                    file + " was encrypted with another passphrase than the one in " + passphraseFile + ".",
+                    "Cannot decrypt " + file + ": the passphrase in " + passphraseFile + " is wrong.",
                     "");
         } catch (DamagedBackupException e) {
             throw BackupCommand.damaged(file, e);

@@ -27,10 +27,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "defrag",
         description = {
-            "Gives the file system back what the database takes and does not need, as after large deletions and"
-                    + " 'node-agent compact'. Reads, writes and watches go on.",
-            "It may be interrupted at any time, and goes on there when it is run again. --timeout is for each member"
-                    + " (default: 60s)."
+            "Returns unused database space to the file system, for example after large deletions and" + " 'node-agent compact'. Reads, writes and watches continue.",
+            "The command can be interrupted at any time, and resumes when it is run again. --timeout" + " applies to each node (default: 60s)."
         })
 final class DefragCommand extends AgentCommand {
     private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -40,14 +38,14 @@ final class DefragCommand extends AgentCommand {
 
     private static final Duration STEP_ANSWER = Duration.ofSeconds(30);
 
-    @Option(names = "--cluster", description = "All members, one after the other, the leader last.")
+    @Option(names = "--cluster", description = "Defragment all nodes one at a time, the leader last.")
     boolean cluster;
 
     @Option(
             names = "--pause",
             paramLabel = "TIME",
             defaultValue = "60s",
-            description = "With --cluster: how long to wait between two members (default: ${DEFAULT-VALUE}).")
+            description = "With --cluster: the time to wait between nodes (default: ${DEFAULT-VALUE}).")
     String pause = "60s";
 
     /**
@@ -72,7 +70,7 @@ final class DefragCommand extends AgentCommand {
         progress.result("Defragmentation", Map.of("complete", complete, "members", members));
         if (!complete) {
             progress.say(NodeNamed.in(
-                    "Not all is done. Run it again, it goes on there; see who is missing: node-agent status",
+                    "Defragmentation is incomplete. Run the command again to resume. To see which nodes are" + " down: node-agent status",
                     global,
                     false));
         }
@@ -99,7 +97,7 @@ final class DefragCommand extends AgentCommand {
             MemberStatus member = next.get();
             seen.add(member.id());
             if (member.state().equals("down")) {
-                done.add(told(new Member(member.name(), null, null, false, "it is down, and was left out"), progress));
+                done.add(told(new Member(member.name(), null, null, false, "skipped because the node is down"), progress));
                 continue;
             }
             try {
@@ -126,7 +124,7 @@ final class DefragCommand extends AgentCommand {
     private static void pause(Duration between, ProgressLines progress) throws InterruptedException {
         for (long left = between.toSeconds(); left > 0; left--) {
             progress.underWay(
-                    "pause", "the next member in " + left + " s", between.toSeconds() - left, between.toSeconds());
+                    "pause", "next node in " + left + " s", between.toSeconds() - left, between.toSeconds());
             TimeUnit.SECONDS.sleep(1);
         }
         progress.endLine();
@@ -146,11 +144,11 @@ final class DefragCommand extends AgentCommand {
             Given given = Json.read(node.call("POST", DefragRoute.PATH, wish, STEP_ANSWER), Given.class);
             before = before < 0 ? given.bytesBefore() : before;
             if (given.complete() || System.nanoTime() - endNanos >= 0) {
-                String error = given.complete() ? null : "the time was over before all was given back";
+                String error = given.complete() ? null : "timed out before all unused space was reclaimed";
                 return told(new Member(given.member(), before, given.bytesAfter(), given.complete(), error), progress);
             }
             String sizes = Sizes.words(before) + ", now " + Sizes.words(given.bytesAfter());
-            progress.underWay(given.member(), given.member() + " had " + sizes, before - given.bytesAfter(), before);
+            progress.underWay(given.member(), "defragmenting " + given.member() + ": was " + sizes, before - given.bytesAfter(), before);
         }
     }
 

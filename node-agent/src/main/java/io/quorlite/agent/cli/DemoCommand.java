@@ -28,8 +28,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "demo",
         description =
-                "Shows a cluster at work: three nodes on this machine, steady writes, and a key that kills the leader. Nothing is"
-                        + " left of it at the end.")
+                "Runs a temporary three-node cluster on this machine under write load, and lets you kill" + " the leader with a key press. All its processes and files are removed on exit.")
 final class DemoCommand extends AgentCommand {
     private static final char KILL = 'k';
     private static final char BRING_BACK = 'b';
@@ -40,7 +39,7 @@ final class DemoCommand extends AgentCommand {
             names = "--for",
             paramLabel = "TIME",
             description =
-                    "Play by itself for so long, such as 30s: the leader is killed after a third of it, and back after two.")
+                    "Run automatically for this duration, such as 30s. The leader is killed after one third" + " of the time and restarted after two thirds.")
     @Nullable String time;
 
     private record Cue(long atNanos, char key) {}
@@ -52,25 +51,25 @@ final class DemoCommand extends AgentCommand {
             throw new Refusal(
                     ExitCode.USAGE,
                     "NO_TERMINAL",
-                    "The demo waits for keys, and there is no terminal to press them in.",
-                    "Have it play by itself: node-agent demo --for 30s");
+                    "The interactive demo requires a terminal.",
+                    "To run it automatically: node-agent demo --for 30s");
         }
         ProgressLines progress = new ProgressLines(this);
         long startNanos = System.nanoTime();
         try (DemoCluster cluster = DemoCluster.start()) {
             progress.underWay("start", "three nodes are starting", 0, 3);
             cluster.awaitReady();
-            progress.done("three nodes run", "after " + seconds(startNanos));
+            progress.done("three nodes run", "3 nodes started", "after " + seconds(startNanos));
             try (PageServer page = PageServer.start(0, cluster::answer);
                     SteadyWrites writes = SteadyWrites.begin(cluster.nodes())) {
-                progress.done("see them", page.address());
+                progress.done("see them", "status page", page.address());
                 progress.done(
-                        "ask them",
+                        "ask them", "read the keys",
                         "etcdctl --endpoints=" + endpoints(cluster) + " get --prefix " + SteadyWrites.prefix());
                 new Play(cluster, writes, progress).run(limit);
             }
         }
-        progress.done("all gone", "no process and no file is left");
+        progress.done("all gone", "cleaned up", "all demo processes and files were removed");
         return ExitCode.OK;
     }
 
@@ -102,7 +101,7 @@ final class DemoCommand extends AgentCommand {
         void run(@Nullable Duration limit) throws InterruptedException {
             try (Keys keys = Terminal.isInteractive() ? Keys.ofTerminal() : Keys.NONE) {
                 if (Terminal.isInteractive()) {
-                    progress.say("  k kills the leader, b brings it back, q ends it");
+                    progress.say("  press k to kill the leader, b to bring it back, q to quit");
                 }
                 Deque<Cue> cues = limit == null ? new ArrayDeque<>() : cues(limit);
                 char key;
@@ -155,7 +154,7 @@ final class DemoCommand extends AgentCommand {
             SteadyWrites.Figures figures = writes.figures();
             String text = String.format(
                     Locale.ROOT,
-                    "%s; %.0f writes/s, %.1f ms each, %,d in all",
+                    "%s; %.0f writes/s, %.1f ms each, %,d total",
                     nodes,
                     figures.perSecond(),
                     figures.millis(),
@@ -167,7 +166,7 @@ final class DemoCommand extends AgentCommand {
             if (!node.isAlive()) {
                 return " is down";
             }
-            return node.isStarting() ? " starts" : node.name().equals(leader) ? " leads" : "";
+            return node.isStarting() ? " is starting" : node.name().equals(leader) ? " is the leader" : "";
         }
 
         private Optional<DemoNode> down() {
@@ -177,8 +176,7 @@ final class DemoCommand extends AgentCommand {
         private void killLeader() throws InterruptedException {
             Optional<DemoNode> down = down();
             if (down.isPresent()) {
-                progress.say("  " + down.get().name()
-                        + " is down already, and two of three are needed: bring it back first, with b");
+                progress.say("  " + down.get().name() + " is already down, and a quorum needs two of the three nodes: press b to bring it back first");
                 return;
             }
             DemoNode leader = cluster.awaitLeader();
@@ -187,7 +185,7 @@ final class DemoCommand extends AgentCommand {
             CompletableFuture<Long> next = writes.next();
             progress.done(leader.name() + " is killed", "it was the leader");
             long millis = TimeUnit.NANOSECONDS.toMillis(watch(next) - killedNanos);
-            progress.done(cluster.awaitLeader().name() + " leads", "writes went on after " + millis + " ms");
+            progress.done(cluster.awaitLeader().name() + " leads", "writes resumed after " + millis + " ms");
             requireAll();
         }
 
@@ -204,18 +202,18 @@ final class DemoCommand extends AgentCommand {
                 }
             }
             throw new Refusal(
-                    ExitCode.TIMEOUT, "That took longer than " + WAIT_SECONDS + " s. Is this machine very busy?");
+                    ExitCode.TIMEOUT, "The demo cluster did not recover within " + WAIT_SECONDS + " s. This machine may be overloaded.");
         }
 
         private void bringBack() throws InterruptedException {
             Optional<DemoNode> down = down();
             if (down.isEmpty()) {
-                progress.say("  all three run: kill the leader first, with k");
+                progress.say("  all three nodes are running: press k to kill the leader first");
                 return;
             }
             long startNanos = System.nanoTime();
             watch(cluster.bringBack(down.get()));
-            progress.done(down.get().name() + " is back", "after " + seconds(startNanos) + ", with all that it missed");
+            progress.done(down.get().name() + " is back", "restarted and caught up in " + seconds(startNanos));
         }
 
         /** Verifies that the acknowledged writes can be read back. */
@@ -226,13 +224,13 @@ final class DemoCommand extends AgentCommand {
                         ExitCode.CORRUPTION,
                         String.format(
                                 Locale.ROOT,
-                                "%,d of %,d acknowledged writes are lost. That must not happen: please report it.",
+                                "%,d of %,d acknowledged writes were lost. This is a bug; please report it.",
                                 found.lost(),
                                 found.checked()));
             }
             progress.done(
                     "no write lost",
-                    String.format(Locale.ROOT, "%,d acknowledged ones were read back", found.checked()));
+                    String.format(Locale.ROOT, "%,d acknowledged writes were read back", found.checked()));
         }
     }
 }

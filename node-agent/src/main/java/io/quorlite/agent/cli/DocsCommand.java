@@ -16,15 +16,14 @@ import picocli.CommandLine.Model.OptionSpec;
 /** {@code docs}: generates a Markdown reference from the command definitions, so that two releases can be compared. */
 @Command(
         name = "docs",
-        description = "Prints every command, option and setting of this build as Markdown: to be searched, or compared"
-                + " with another build's.")
+        description = "Prints a Markdown reference of all commands, options and settings of this version, for" + " searching or for comparison with another version.")
 final class DocsCommand extends AgentCommand {
     @Override
     ExitCode execute() {
         CommandLine root = spec.root().commandLine();
         out().println("# node-agent " + Version.current());
         out().println();
-        out().println("## Options of all commands");
+        out().println("## Global options");
         options(out(), spec.args().stream().filter(DocsCommand::isCommon).toList());
         root.getSubcommands().values().stream().distinct().forEach(sub -> command(out(), sub.getCommandSpec()));
         settings(out());
@@ -71,7 +70,7 @@ final class DocsCommand extends AgentCommand {
         out.println();
         out.println("## Settings");
         out.println();
-        out.println("| in the file | option of `run` | in the environment | default | is |");
+        out.println("| Key | Option of `run` | Environment variable | Default | Description |");
         out.println("| --- | --- | --- | --- | --- |");
         Arrays.stream(Key.values())
                 .map(key -> List.of(

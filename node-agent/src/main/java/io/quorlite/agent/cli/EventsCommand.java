@@ -22,38 +22,35 @@ import picocli.CommandLine.Option;
 /** {@code events}: manages Kubernetes events, which can fill the store. */
 @Command(
         name = "events",
-        description = "Looks after Kubernetes' events, which can fill a store.",
+        description = "Manages Kubernetes events, which can fill the store.",
         subcommands = EventsCommand.Clean.class)
 final class EventsCommand extends GroupCommand {
     @Command(
             name = "clean",
             description = {
-                "Deletes Kubernetes' events: all, or those that would end soon anyway. Works also where the quota or the"
-                        + " disk is used up. Nothing else is touched, and an event that changes meanwhile stays.",
-                "Interrupted, it can be run again. The space comes free with the next compaction, which API servers ask"
-                        + " for every five minutes, and 'node-agent compact' at once."
+                "Deletes all Kubernetes events, or only those that expire soon. Works even if the quota" + " is exceeded or the disk is full. Other keys, and events that change during the cleanup," + " are kept.",
+                "If interrupted, the command can be run again. The next compaction frees the space: API" + " servers request one every five minutes, and 'node-agent compact' runs one immediately."
             })
     static final class Clean extends AgentCommand {
         private static final Duration LIMIT = Duration.ofSeconds(120);
         private static final int KEYS_SHOWN_MAX = 5;
 
-        @Option(names = "--dry-run", description = "Only say which events would be deleted; -o json lists all.")
+        @Option(names = "--dry-run", description = "Show which events would be deleted, and delete nothing; -o json lists all of them.")
         boolean dryRun;
 
         @Option(
                 names = "--min-ttl-to-keep",
                 paramLabel = "TIME",
-                description = "Keep events that have at least so long to live, such as 5m; those that would end sooner"
-                        + " are deleted (default: all are deleted).")
+                description = "Keep events with at least this remaining TTL, such as 5m, and delete those that expire" + " sooner (default: delete all events).")
         @Nullable String minTtlToKeep;
 
-        @Option(names = "--namespace", paramLabel = "NS", description = "Only events of this namespace.")
+        @Option(names = "--namespace", paramLabel = "NS", description = "Delete only the events of this namespace.")
         @Nullable String namespace;
 
         @Option(
                 names = "--etcd-prefix",
                 paramLabel = "PATH",
-                description = "As the API servers have it (default: /registry).")
+                description = "The --etcd-prefix of the Kubernetes API servers (default: /registry).")
         @Nullable String prefix;
 
         @Override
@@ -114,7 +111,7 @@ final class EventsCommand extends GroupCommand {
             } else if (global.output == OutputForm.QUIET) {
                 events.all.forEach(event -> out().println(text(event.key())));
             } else if (events.all.isEmpty()) {
-                out().println("There are no such events.");
+                out().println("No matching events found.");
             } else {
                 out().print(events.byNamespace());
                 out().println((dryRun ? "Would delete " : "Deleted ") + events.words() + (dryRun ? ", such as" : "."));
@@ -122,7 +119,7 @@ final class EventsCommand extends GroupCommand {
                     events.all.stream().limit(KEYS_SHOWN_MAX).forEach(event -> out().println("  " + text(event.key())));
                 } else {
                     out().println(NodeNamed.in(
-                            "Their space comes free with the next compaction; at once with: node-agent compact",
+                            "The next compaction frees their space. To compact now: node-agent compact",
                             global,
                             false));
                 }

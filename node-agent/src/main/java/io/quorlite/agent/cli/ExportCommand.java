@@ -20,45 +20,43 @@ import picocli.CommandLine.Option;
 @Command(
         name = "export",
         description = {
-            "Copies all keys of this cluster into an etcd, which must be empty, and compares them; with --prefix those that"
-                    + " begin so, of which the etcd must have none. Nothing changes here. Leases begin anew.",
-            "Interrupted, it goes on when it is run again. So it can be run while the API servers still write here, and"
-                    + " again for the rest when they are stopped."
+            "Copies all keys of this cluster into an empty etcd, and verifies the copy. With" + " --prefix, copies only the keys with that prefix, and etcd must have no such keys. This" + " cluster is not changed. Lease TTLs restart.",
+            "An interrupted export resumes when it is run again. You can export while the API servers" + " still write to this cluster, then stop them and export again to copy the remaining" + " changes."
         })
 final class ExportCommand extends AgentCommand {
     @Option(
             names = "--to",
             required = true,
             paramLabel = "URL",
-            description = "The etcd: https://host:2379, http://host:2379 or unix:///path.")
+            description = "The target etcd: https://host:2379, http://host:2379 or unix:///path.")
     @SuppressWarnings("NullAway.Init") // picocli sets it
     String to;
 
-    @Option(names = "--prefix", paramLabel = "KEY", description = "Only keys that begin so, such as /registry/.")
+    @Option(names = "--prefix", paramLabel = "KEY", description = "Copy only keys with this prefix, such as /registry/.")
     String prefix = "";
 
-    @Option(names = "--dry-run", description = "Read all keys, say what would be copied, and change nothing.")
+    @Option(names = "--dry-run", description = "Read all keys and report what would be copied; change nothing.")
     boolean dryRun;
 
-    @Option(names = "--target-cacert", paramLabel = "FILE", description = "The etcd's CA.")
+    @Option(names = "--target-cacert", paramLabel = "FILE", description = "The CA certificate of the target etcd.")
     @Nullable Path authority;
 
-    @Option(names = "--target-cert", paramLabel = "FILE", description = "A client certificate for the etcd.")
+    @Option(names = "--target-cert", paramLabel = "FILE", description = "The client certificate for the target etcd.")
     @Nullable Path certificate;
 
-    @Option(names = "--target-key", paramLabel = "FILE", description = "Its key.")
+    @Option(names = "--target-key", paramLabel = "FILE", description = "The private key for --target-cert.")
     @Nullable Path key;
 
     @Option(
             names = "--target-user",
             paramLabel = "NAME[:PASSWORD]",
-            description = "A user of the etcd, if it has authentication enabled.")
+            description = "The user for the target etcd, if it has authentication enabled.")
     @Nullable String user;
 
     @Option(
             names = "--target-password-file",
             paramLabel = "FILE",
-            description = "A file whose first line is that user's password.")
+            description = "A file whose first line is the password of --target-user.")
     @Nullable Path passwordFile;
 
     @Override
@@ -85,8 +83,7 @@ final class ExportCommand extends AgentCommand {
             steps.report("Export", contents, comparison);
             var unused = steps.warnOfRevisions(
                     comparison,
-                    "Or restore a snapshot of that etcd first: etcdutl snapshot restore FILE --mark-compacted"
-                            + " --bump-revision " + comparison.revision());
+                    "Alternatively, first raise etcd's revision by restoring a snapshot of it: etcdutl" + " snapshot restore FILE --mark-compacted --bump-revision " + comparison.revision());
             steps.say("Point kube-apiserver at:  --etcd-servers=" + to);
             return ExitCode.OK;
         }

@@ -20,34 +20,34 @@ final class GlobalOptions {
                     "The node's admin API: unix:///path or https://host:2382 (default: the socket in --data-dir).")
     @Nullable String endpoint;
 
-    @Option(names = "--cacert", paramLabel = "FILE", description = "The cluster's CA, for an https endpoint.")
+    @Option(names = "--cacert", paramLabel = "FILE", description = "The cluster's CA certificate, for an https endpoint.")
     @Nullable Path caCertificate;
 
-    @Option(names = "--cert", paramLabel = "FILE", description = "This client's certificate, for an https endpoint.")
+    @Option(names = "--cert", paramLabel = "FILE", description = "The client certificate, for an https endpoint.")
     @Nullable Path certificate;
 
-    @Option(names = "--key", paramLabel = "FILE", description = "Its key.")
+    @Option(names = "--key", paramLabel = "FILE", description = "The private key for --cert.")
     @Nullable Path key;
 
     @Option(
             names = {"-o", "--output"},
             paramLabel = "FORM",
             defaultValue = "table",
-            description = "table, wide, json, yaml or quiet (default: ${DEFAULT-VALUE}).")
+            description = "The output format: table, wide, json, yaml or quiet (default: ${DEFAULT-VALUE}).")
     OutputForm output = OutputForm.TABLE;
 
-    @Option(names = "--timeout", paramLabel = "TIME", description = "How long to wait in all, such as 30s or 5m.")
+    @Option(names = "--timeout", paramLabel = "TIME", description = "The overall timeout, such as 30s or 5m.")
     @Nullable String timeout;
 
-    @Option(names = "--no-color", description = "No colours; NO_COLOR in the environment says the same.")
+    @Option(names = "--no-color", description = "Disable coloured output, as the NO_COLOR environment variable does.")
     boolean noColor;
 
     @Option(
             names = {"-v", "--verbose"},
-            description = "Say more; with a failure, where it came from.")
+            description = "Print more detail, including the stack trace of a failure.")
     boolean[] verbose = {};
 
-    @Option(names = "--yes", description = "Ask nothing.")
+    @Option(names = "--yes", description = "Skip confirmation prompts.")
     boolean yes;
 
     /**

@@ -22,46 +22,43 @@ import picocli.CommandLine.Option;
 @Command(
         name = "import",
         description = {
-            "Copies all keys of another store into this cluster, which must be empty, and compares them: of an etcd,"
-                    + " k8s-dqlite or kine that runs, of a snapshot file of etcd, or of kine's SQLite file, which k3s has"
-                    + " in server/db/state.db. The source is not changed. Leases begin anew.",
-            "Interrupted, it goes on when it is run again. So it can be run while the API servers still write to the"
-                    + " source, and again for the rest when they are stopped."
+            "Copies all keys of another store into this cluster, which must be empty, and verifies" + " the copy. The source can be a running etcd, k8s-dqlite or kine, an etcd snapshot file," + " or kine's SQLite file (server/db/state.db in k3s). The source is not changed. Lease" + " TTLs restart.",
+            "An interrupted import resumes when it is run again. You can import while the API servers" + " still write to the source, then stop them and import again to copy the remaining" + " changes."
         })
 final class ImportCommand extends AgentCommand {
     @Option(
             names = "--from",
             required = true,
             paramLabel = "SOURCE",
-            description = "https://host:2379, http://host:2379, unix:///path/kine.sock:12379, or a file.")
+            description = "The source: https://host:2379, http://host:2379, unix:///path/kine.sock:12379, or a file.")
     @SuppressWarnings("NullAway.Init") // picocli sets it
     String from;
 
-    @Option(names = "--prefix", paramLabel = "KEY", description = "Only keys that begin so, such as /registry/.")
+    @Option(names = "--prefix", paramLabel = "KEY", description = "Copy only keys with this prefix, such as /registry/.")
     String prefix = "";
 
-    @Option(names = "--dry-run", description = "Read the source, say what would be copied, and change nothing.")
+    @Option(names = "--dry-run", description = "Read the source and report what would be copied; change nothing.")
     boolean dryRun;
 
-    @Option(names = "--source-cacert", paramLabel = "FILE", description = "The source's CA.")
+    @Option(names = "--source-cacert", paramLabel = "FILE", description = "The CA certificate of the source.")
     @Nullable Path authority;
 
-    @Option(names = "--source-cert", paramLabel = "FILE", description = "A client certificate for the source.")
+    @Option(names = "--source-cert", paramLabel = "FILE", description = "The client certificate for the source.")
     @Nullable Path certificate;
 
-    @Option(names = "--source-key", paramLabel = "FILE", description = "Its key.")
+    @Option(names = "--source-key", paramLabel = "FILE", description = "The private key for --source-cert.")
     @Nullable Path key;
 
     @Option(
             names = "--source-user",
             paramLabel = "NAME[:PASSWORD]",
-            description = "A user of the source, if it has authentication enabled.")
+            description = "The user for the source, if it has authentication enabled.")
     @Nullable String user;
 
     @Option(
             names = "--source-password-file",
             paramLabel = "FILE",
-            description = "A file whose first line is that user's password.")
+            description = "A file whose first line is the password of --source-user.")
     @Nullable Path passwordFile;
 
     @Override
@@ -77,7 +74,7 @@ final class ImportCommand extends AgentCommand {
                     source,
                     target,
                     "import " + from + " " + prefix,
-                    "Import into a new one: node-agent init, with a --data-dir of its own");
+                    "Import into a new cluster. To create one: node-agent init --data-dir NEW_DIR");
             Contents contents = steps.look();
             requireHeap(contents);
             steps.noteOmitted("history, revisions, users, roles and compact_rev_key");
@@ -107,7 +104,7 @@ final class ImportCommand extends AgentCommand {
     }
 
     private void goOn(CopySteps steps, Comparison comparison) {
-        long behind = steps.warnOfRevisions(comparison, "Or have revisions go on behind theirs, first of all:");
+        long behind = steps.warnOfRevisions(comparison, "Alternatively, first raise this cluster's revision above the source's:");
         if (behind > 0) {
             long bump = behind + BackupFile.REVISIONS_SKIPPED;
             boolean clockSuffices = comparison.revision() < BackupFile.REVISIONS_SKIPPED;

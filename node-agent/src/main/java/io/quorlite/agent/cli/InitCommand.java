@@ -30,7 +30,7 @@ import picocli.CommandLine.Option;
 /** {@code init}: creates and starts the first node of a new cluster. */
 @Command(
         name = "init",
-        description = "Makes this host the first node of a new cluster and starts it. Data of a plain 'run' is kept.")
+        description = "Creates a new cluster with this host as its first node, and starts the node. Existing" + " data from a plaintext 'run' is kept.")
 final class InitCommand extends AgentCommand {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
@@ -40,10 +40,10 @@ final class InitCommand extends AgentCommand {
     @Option(
             names = "--ca-cert",
             paramLabel = "FILE",
-            description = "A CA of your own that signs the cluster's certificates, PEM; with --ca-key.")
+            description = "Your own CA certificate (PEM) to sign the cluster's certificates. Requires --ca-key.")
     @Nullable Path caCertificate;
 
-    @Option(names = "--ca-key", paramLabel = "FILE", description = "Its key, PEM.")
+    @Option(names = "--ca-key", paramLabel = "FILE", description = "The private key (PEM) for --ca-cert.")
     @Nullable Path caKey;
 
     @Override
@@ -101,19 +101,19 @@ final class InitCommand extends AgentCommand {
             throw new Refusal(
                     ExitCode.CONFLICT,
                     "INITIALISED",
-                    "There is a node in " + folder.root() + " already.",
-                    "Start it: node-agent start; see it: node-agent status; or wipe it: node-agent reset");
+                    "A node already exists in " + folder.root() + ".",
+                    "Start it: node-agent start; check it: node-agent status; or move its data aside: node-agent reset");
         }
         if (new Background(folder).process().isPresent()) {
             throw new Refusal(
                     ExitCode.CONFLICT,
-                    "A node runs on " + folder.root() + " in plain text. Stop it first: its data is kept.");
+                    "A plaintext node is running in " + folder.root() + ". Stop it first; init keeps its data.");
         }
     }
 
     private void giveAuthority(DataFolder folder) throws IOException {
         if (caCertificate == null || caKey == null) {
-            throw new Refusal(ExitCode.USAGE, "--ca-cert and --ca-key come together");
+            throw new Refusal(ExitCode.USAGE, "--ca-cert and --ca-key must be specified together");
         }
         try {
             GivenAuthority.store(folder, TextFile.read(caCertificate), TextFile.read(caKey));
@@ -172,7 +172,7 @@ final class InitCommand extends AgentCommand {
             return Pem.certificates(Files.readString(folder.pki().resolve("ca.crt")))
                     .get(0);
         } catch (CertificateException e) {
-            throw new IOException("the cluster's CA cannot be read", e);
+            throw new IOException("cannot read the cluster's CA certificate", e);
         }
     }
 }

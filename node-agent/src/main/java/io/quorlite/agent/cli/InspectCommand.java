@@ -38,9 +38,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "inspect",
         description = {
-            "Writes a file for whoever helps you: versions, settings, status, metrics, threads, the end of the log,"
-                    + " names and sizes of files, dates of certificates. Also of a node that does not run.",
-            "No key, token or stored value is in it; names of nodes, addresses and paths are."
+            "Writes a support bundle: versions, settings, status, metrics, a thread dump, the end of" + " the log, file names and sizes, and certificate dates. Also works if the node is not" + " running.",
+            "The bundle contains node names, addresses and paths, but no keys, tokens or stored values."
         })
 final class InspectCommand extends AgentCommand {
     private static final Duration CALL = Duration.ofSeconds(15);
@@ -68,7 +67,7 @@ final class InspectCommand extends AgentCommand {
             names = {"-f", "--file"},
             paramLabel = "FILE",
             description =
-                    "Where to: a new file, or a directory (default: a new file named by the time, in this directory).")
+                    "The destination: a new file or a directory (default: a new timestamped file in the" + " current directory).")
     Path file = Path.of("");
 
     @Override
@@ -106,7 +105,7 @@ final class InspectCommand extends AgentCommand {
         folder.requireAccess();
         if (!Files.isDirectory(folder.root())) {
             throw new Refusal(
-                    ExitCode.USAGE, "There is no node in " + folder.root() + ". Name its directory: --data-dir DIR");
+                    ExitCode.USAGE, "No node found in " + folder.root() + ". Specify its data directory with --data-dir DIR");
         }
     }
 
@@ -198,8 +197,8 @@ final class InspectCommand extends AgentCommand {
             out().println(target);
         } else {
             new ProgressLines(this).done("written", target + "  (" + Sizes.words(Files.size(target)) + ")");
-            bundle.missing().values().stream().distinct().forEach(why -> out().println("Not all is in it: " + why));
-            out().println("No key, token or stored value is in it; names of nodes, addresses and paths are.");
+            bundle.missing().values().stream().distinct().forEach(why -> out().println("The bundle is incomplete: " + why));
+            out().println("The bundle contains node names, addresses and paths, but no keys, tokens or stored values.");
         }
     }
 }

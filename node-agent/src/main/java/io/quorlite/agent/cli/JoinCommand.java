@@ -1,5 +1,6 @@
 package io.quorlite.agent.cli;
 
+import io.quorlite.agent.refusal.Suggestion;
 import io.quorlite.agent.config.DataFolder;
 import io.quorlite.agent.config.Durations;
 import io.quorlite.agent.config.TextFile;
@@ -43,7 +44,7 @@ import picocli.CommandLine.Parameters;
  */
 @Command(
         name = "join",
-        description = "Joins the cluster that gave the token, and returns when this node serves as a part of it.")
+        description = "Joins this host to the cluster that issued the token, and waits until the new node" + " serves requests.")
 final class JoinCommand extends AgentCommand {
     private static final Duration LIMIT = Duration.ofMinutes(5);
 
@@ -58,21 +59,20 @@ final class JoinCommand extends AgentCommand {
     final ConfigOptions options = new ConfigOptions();
 
     /** The token, in several parts if it was pasted with line breaks. */
-    @Parameters(arity = "0..*", paramLabel = "TOKEN", description = "What add-node printed.")
+    @Parameters(arity = "0..*", paramLabel = "TOKEN", description = "The join token that add-node printed.")
     List<String> token = new ArrayList<>();
 
     @Option(
             names = "--token-file",
             paramLabel = "FILE",
-            description = "Reads the token from a file, or with - from standard input: it is in no history then.")
+            description = "Read the token from a file, or from standard input with -, to keep it out of the shell history.")
     @Nullable String tokenFile;
 
     @Option(
             names = "--wait",
             defaultValue = "ready",
             paramLabel = "LEVEL",
-            description = "ready: until it serves; joined: until it has its role; none: until it runs (default:"
-                    + " ${DEFAULT-VALUE}).")
+            description = "The state to wait for: ready (the node serves requests), joined (it has its role) or" + " none (it has started) (default: ${DEFAULT-VALUE}).")
     Wait wait = Wait.READY;
 
     @Option(names = "--dry-run", description = "Check the token, this host and its directory; change nothing.")
@@ -80,10 +80,10 @@ final class JoinCommand extends AgentCommand {
 
     @Option(
             names = "--reset",
-            description = "Move what is in the data directory aside, once the cluster has let this node in.")
+            description = "Move the existing contents of the data directory aside after the cluster has admitted this node.")
     boolean reset;
 
-    @Option(names = "--no-start", hidden = true, description = "Only be let in; somebody else starts the node.")
+    @Option(names = "--no-start", hidden = true, description = "Request admission to the cluster, but do not start the node.")
     boolean noStart;
 
     @Override
@@ -126,8 +126,7 @@ final class JoinCommand extends AgentCommand {
         if (replaces) {
             Path aside = OldData.replace(folder, made);
             progress.done("old data moved", "to " + aside);
-            progress.say("  to have it back: node-agent reset --force" + global.forThisNode() + ", then "
-                    + OldData.wayBack(folder, aside));
+            progress.say("  to restore the old data: node-agent reset --force" + global.forThisNode() + ", then " + OldData.wayBack(folder, aside));
         }
         if (noStart) {
             return ExitCode.OK;
@@ -135,7 +134,7 @@ final class JoinCommand extends AgentCommand {
         JoinedNode node = new JoinedNode(this, folder, progress, deadlineNanos);
         node.start();
         if (wait == Wait.NONE) {
-            progress.say(setup.name() + " runs and goes on joining; see: node-agent status" + global.forThisNode());
+            progress.say(setup.name() + " has started and continues to join in the background; check the progress: node-agent status" + global.forThisNode());
             progress.result("JoinUnderWay", Map.of("type", "result", "name", setup.name()));
             return ExitCode.OK;
         }
@@ -154,7 +153,7 @@ final class JoinCommand extends AgentCommand {
         if (given.isEmpty()) {
             throw new Refusal(
                     ExitCode.USAGE,
-                    "join needs the token that 'node-agent add-node' prints on a member, or --token-file");
+                    "join requires a token or --token-file. To create a token: " + Suggestion.on("a member", "add-node"));
         }
         return given;
     }
@@ -170,7 +169,7 @@ final class JoinCommand extends AgentCommand {
             throws IOException, CertificateException {
         PkiDirectory pki = new PkiDirectory(folder.pki());
         if (JoinTicket.read(folder).isPresent() && pki.hasNode()) {
-            progress.done("earlier attempt found", "it was let in already; going on with it");
+            progress.done("earlier attempt found", "the cluster has already admitted this node; resuming the join");
             return Optional.empty();
         }
         Files.createDirectories(folder.root());

@@ -1,5 +1,6 @@
 package io.quorlite.agent.cli;
 
+import io.quorlite.agent.refusal.Suggestion;
 import io.quorlite.agent.admin.AdminClient;
 import io.quorlite.agent.admin.ClusterStatus;
 import io.quorlite.agent.admin.Endpoint;
@@ -92,8 +93,7 @@ final class JoinedNode {
     private void sayDetached() {
         progress.endLine();
         command.err()
-                .println("The node goes on joining without this command. How it stands: node-agent status --data-dir "
-                        + folder.root() + "; to wait for it again: the same join command");
+                .println("The node continues to join in the background. Check the progress: node-agent status --data-dir " + folder.root() + "; to wait for it again, repeat the join command");
         command.err().flush();
     }
 
@@ -116,13 +116,13 @@ final class JoinedNode {
             show(cluster, self);
             TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
         }
-        giveUp(contact, "it was not a full member in time");
+        giveUp(contact, "the node did not become a full member before the timeout");
     }
 
     private void requireAlive(@Nullable PeerAddress contact) throws IOException, InterruptedException {
         Optional<String> end = started == null ? Optional.empty() : started.lastWords();
         if (end.isPresent()) {
-            giveUp(contact, "the node ended: " + end.get());
+            giveUp(contact, "the node exited: " + end.get());
         }
     }
 
@@ -164,7 +164,7 @@ final class JoinedNode {
         long lag = self.lagEntries() == null ? 0 : self.lagEntries();
         progress.underWay(
                 "catch-up",
-                lag > 0 ? "catching up, " + lag + " entries to go" : "caught up, waiting for its role",
+                lag > 0 ? "catching up, " + lag + " log entries behind" : "caught up, waiting for the cluster to assign a role",
                 0,
                 lag);
     }
@@ -232,11 +232,8 @@ final class JoinedNode {
             throw new Refusal(
                     ExitCode.TIMEOUT,
                     "OUTCOME_UNKNOWN",
-                    "The join did not end in time (" + why
-                            + "), and the cluster could not be asked to take it back; it does"
-                            + " so itself unless this node gets there yet.",
-                    "See on a member: node-agent status. Try again: the same command goes on with it. Its log: "
-                            + folder.log());
+                    "The join did not complete (" + why + "), and the request to roll it back failed. The cluster rolls it back automatically" + " unless this node still completes it.",
+                    "Check the membership: " + Suggestion.on("a member", "status") + ". To resume the join, run the same command again. The node's log: " + folder.log());
         }
         Optional<ProcessHandle> running = background.process();
         if (running.isPresent()) {
@@ -246,9 +243,8 @@ final class JoinedNode {
         throw new Refusal(
                 ExitCode.TIMEOUT,
                 "JOIN_FAILED",
-                "The join failed: " + why
-                        + ". The cluster has removed the node again, and the token can be used again.",
-                "What it wrote, its log among it, is in " + aside);
+                "The join failed: " + why + ". The cluster has removed the node, and the token can be reused.",
+                "The node's data and log were moved to " + aside);
     }
 
     private boolean takenBack(@Nullable PeerAddress contact, String id) {

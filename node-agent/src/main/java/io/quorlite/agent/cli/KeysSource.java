@@ -44,7 +44,7 @@ final class KeysSource {
                     e.exitCode(),
                     e.code(),
                     String.valueOf(e.getMessage()),
-                    e.hint() + "\nIf it is to stay down, --stopped reads what its directory has.");
+                    e.hint() + "\nTo read the node's data directory without starting it, add --stopped.");
         }
     }
 
@@ -54,7 +54,7 @@ final class KeysSource {
      */
     static KeySource ofDirectory(AgentCommand command, String prefix) throws IOException {
         if (command.global.endpoint != null) {
-            throw new Refusal(ExitCode.USAGE, "--stopped reads a directory of this host, and takes no --endpoint");
+            throw new Refusal(ExitCode.USAGE, "--stopped reads a local data directory and cannot be used with --endpoint");
         }
         DataFolder folder = command.folder();
         String[] log = new String[1];
@@ -67,15 +67,14 @@ final class KeysSource {
                         throw new Refusal(
                                 ExitCode.CONFLICT,
                                 "IN_USE",
-                                "The node runs, or is starting or stopping: " + e.getMessage() + ".",
-                                "Ask the node itself, without --stopped, or try again when it has stopped.");
+                                "The node is running, starting or stopping: " + e.getMessage() + ".",
+                                "Omit --stopped to query the running node, or retry after it has stopped.");
                     }
                     return copies.resolve("quorlite.db");
                 },
                 prefix);
         command.err()
-                .println("The node does not run. This is what " + folder.root() + " has, up to revision "
-                        + keys.extent().revision() + "; the cluster may be further." + log[0]);
+                .println("The node is not running. Showing the data in " + folder.root() + " up to revision " + keys.extent().revision() + "; the cluster may have newer data." + log[0]);
         command.err().flush();
         return keys;
     }
@@ -89,10 +88,9 @@ final class KeysSource {
             long entries = stopped.onlyInLog();
             return entries == 0
                     ? ""
-                    : "\nIts log has up to " + entries
-                            + " entries more, as after a kill; they can be read once the node has" + " started.";
+                    : "\nThe node's Raft log has up to " + entries + " unapplied entries, as is usual after a crash; their changes become visible after the" + " node starts.";
         } catch (IOException | RuntimeException e) {
-            return "\nIts log may have more, and cannot be read: " + e.getMessage();
+            return "\nThe node's Raft log may have unapplied entries, but cannot be read: " + e.getMessage();
         }
     }
 

@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
 /** {@code kv}: read-only access to the key space. */
 @Command(
         name = "kv",
-        description = "Looks at the keys that clients stored; what is no text in a key is written \\xNN.",
+        description = "Reads the keys that clients have stored. Non-printable bytes in a key are written as \\xNN.",
         subcommands = {KvCommand.Get.class, KvCommand.Keys.class, KvCommand.Watch.class, KvCommand.StorageVersions.class
         })
 final class KvCommand extends GroupCommand {
@@ -50,12 +50,12 @@ final class KvCommand extends GroupCommand {
 
     @Command(
             name = "get",
-            description = "Prints a key's value: to a file or pipe byte by byte, to a terminal where it is text.")
+            description = "Prints a key's value. A file or pipe receives the raw bytes; a terminal shows the value" + " only if it is text.")
     static final class Get extends AgentCommand {
         @Parameters(index = "0", paramLabel = "KEY")
         String key = "";
 
-        @Option(names = "--revision", paramLabel = "N", description = "As of this revision (default: now).")
+        @Option(names = "--revision", paramLabel = "N", description = "Read at this revision (default: the current revision).")
         long revision;
 
         @Override
@@ -84,8 +84,7 @@ final class KvCommand extends GroupCommand {
                     text.chars().noneMatch(c -> c == '\uFFFD' || (Character.isISOControl(c) && c != '\n' && c != '\t'));
             return plain
                     ? text
-                    : (found.form().isEmpty() ? "no text" : found.form()) + ", " + Sizes.words(value.length)
-                            + "; a pipe or a file gets all of it";
+                    : (found.form().isEmpty() ? "binary data" : found.form()) + ", " + Sizes.words(value.length) + "; redirect the output to a file or pipe to get the value";
         }
     }
 
@@ -94,13 +93,13 @@ final class KvCommand extends GroupCommand {
             name = "list",
             description = "Lists keys with the revision of their last change and the size of their value.")
     static final class Keys extends AgentCommand {
-        @Parameters(index = "0", arity = "0..1", paramLabel = "PREFIX", description = "Only keys that begin so.")
+        @Parameters(index = "0", arity = "0..1", paramLabel = "PREFIX", description = "List only keys with this prefix.")
         String prefix = "";
 
-        @Option(names = "--revision", paramLabel = "N", description = "As of this revision (default: now).")
+        @Option(names = "--revision", paramLabel = "N", description = "Read at this revision (default: the current revision).")
         long revision;
 
-        @Option(names = "--limit", paramLabel = "N", description = "No more than so many.")
+        @Option(names = "--limit", paramLabel = "N", description = "The maximum number of keys to list.")
         long limit = Long.MAX_VALUE;
 
         @Override
@@ -148,18 +147,18 @@ final class KvCommand extends GroupCommand {
         }
     }
 
-    @Command(name = "watch", description = "Tells of changes as they happen, until Ctrl-C.")
+    @Command(name = "watch", description = "Prints changes to keys as they happen, until Ctrl-C.")
     static final class Watch extends AgentCommand {
-        @Parameters(index = "0", arity = "0..1", paramLabel = "PREFIX", description = "Only keys that begin so.")
+        @Parameters(index = "0", arity = "0..1", paramLabel = "PREFIX", description = "Watch only keys with this prefix.")
         String prefix = "";
 
         @Option(
                 names = "--from",
                 paramLabel = "REVISION",
-                description = "Also what happened from there on (default: now).")
+                description = "Start at this revision, including past changes (default: only new changes).")
         long from;
 
-        @Option(names = "--seconds", paramLabel = "N", description = "End after so long.")
+        @Option(names = "--seconds", paramLabel = "N", description = "Exit after this many seconds.")
         @Nullable Long seconds;
 
         @Override
@@ -198,10 +197,9 @@ final class KvCommand extends GroupCommand {
     @Command(
             name = "storage-versions",
             description =
-                    "Counts in which API version Kubernetes' objects are stored: one that the next release does not know"
-                            + " has to be written again before.")
+                    "Counts Kubernetes objects by the API version in which they are stored. Objects in a" + " version that the next Kubernetes release drops must be rewritten before the upgrade.")
     static final class StorageVersions extends AgentCommand {
-        @Parameters(index = "0", arity = "0..1", paramLabel = "PREFIX", description = "Default: ${DEFAULT-VALUE}")
+        @Parameters(index = "0", arity = "0..1", paramLabel = "PREFIX", description = "Count only keys with this prefix (default: ${DEFAULT-VALUE}).")
         String prefix = "/registry/";
 
         @Override
@@ -222,7 +220,7 @@ final class KvCommand extends GroupCommand {
             }
             TextTable table = new TextTable("OBJECTS", "STORED AS");
             forms.forEach((form, count) ->
-                    table.row(String.valueOf(count), form.isEmpty() ? "(not by an API server)" : form));
+                    table.row(String.valueOf(count), form.isEmpty() ? "(not a Kubernetes object)" : form));
             out().print(table);
             return ExitCode.OK;
         }

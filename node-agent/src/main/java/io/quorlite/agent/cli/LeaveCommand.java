@@ -18,13 +18,13 @@ import picocli.CommandLine.Option;
 /** {@code leave}: removes this node from the cluster and then stops it. */
 @Command(
         name = "leave",
-        description = "Takes this node out of the cluster for good and stops it; its data stays in its directory.")
+        description = "Permanently removes this node from the cluster and stops it. Its data directory is kept.")
 final class LeaveCommand extends AgentCommand {
     private static final Duration CALL = Duration.ofSeconds(10);
     private static final Duration LIMIT = Duration.ofSeconds(90);
     private static final Duration BY_ITSELF = Duration.ofSeconds(10);
 
-    @Option(names = "--force", description = "Also where the quorum may be lost by it.")
+    @Option(names = "--force", description = "Proceed even if the cluster may lose quorum.")
     boolean force;
 
     @Override
@@ -40,7 +40,7 @@ final class LeaveCommand extends AgentCommand {
                             + " node-agent reset" + global.forThisNode(),
                     "");
         }
-        Confirmation.ask(this, "Take " + self.name() + " out of the cluster for good?");
+        Confirmation.ask(this, "Permanently remove " + self.name() + " from the cluster?");
         client.call("DELETE", "/v1/members/" + self.id() + (force ? "?force=true" : ""), null, timeout(LIMIT));
         stop(self.pid());
         report(self, cluster);
@@ -70,9 +70,7 @@ final class LeaveCommand extends AgentCommand {
             result.put("dataDir", folder.root().toString());
             Output.machine(out(), global.output, "Leave", result);
         } else if (global.output != OutputForm.QUIET) {
-            out().println(self.name() + " left cluster " + StatusTable.shortId(cluster.clusterId())
-                    + ". Its data stays in " + folder.root() + "; to join again: node-agent join --reset <token>"
-                    + global.forThisNode());
+            out().println(self.name() + " left cluster " + StatusTable.shortId(cluster.clusterId()) + ". Its data remains in " + folder.root() + "; to join again: node-agent join --reset <token>" + global.forThisNode());
         }
     }
 }

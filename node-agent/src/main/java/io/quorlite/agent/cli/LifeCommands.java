@@ -27,13 +27,13 @@ final class LifeCommands {
 
     private LifeCommands() {}
 
-    @Command(name = "start", description = "Starts the node in the background and returns when it runs.")
+    @Command(name = "start", description = "Starts the node in the background and waits until it is ready.")
     static final class Start extends AgentCommand {
         @Option(
                 names = "--wait",
                 defaultValue = "ready",
                 paramLabel = "LEVEL",
-                description = "ready: until it serves; none: until it runs (default: ${DEFAULT-VALUE}).")
+                description = "The state to wait for: ready (the node serves requests) or none (it has started)" + " (default: ${DEFAULT-VALUE}).")
         String wait = "ready";
 
         @Override
@@ -44,7 +44,7 @@ final class LifeCommands {
 
     @Command(
             name = "stop",
-            description = "Stops the node in order: it hands over what it leads, then ends. Returns when it has.")
+            description = "Stops the node gracefully and waits for it to exit. A leader transfers leadership first.")
     static final class Stop extends AgentCommand {
         @Override
         ExitCode execute() throws Exception {
@@ -53,7 +53,7 @@ final class LifeCommands {
         }
     }
 
-    @Command(name = "restart", description = "Stops the node in order and starts it again.")
+    @Command(name = "restart", description = "Stops the node gracefully and starts it again.")
     static final class Restart extends AgentCommand {
         @Override
         ExitCode execute() throws Exception {
@@ -71,8 +71,8 @@ final class LifeCommands {
             throw new Refusal(
                     ExitCode.USAGE,
                     "NOT_INITIALISED",
-                    "There is no node in " + folder.root() + ".",
-                    "Make one: node-agent init, or node-agent join <token>; or name another: --data-dir");
+                    "No node found in " + folder.root() + ".",
+                    "Create one: node-agent init, or node-agent join <token>; or select another directory" + " with --data-dir");
         }
         Background background = new Background(folder);
         Optional<ProcessHandle> running = background.process();
@@ -99,7 +99,7 @@ final class LifeCommands {
         requireOwn(process);
         String objection = objection(Connection.local(command));
         if (!objection.isEmpty()) {
-            Confirmation.warn(command, objection, "The cluster takes no writes until it is back. Stop it?");
+            Confirmation.warn(command, objection, "The cluster will not accept writes until this node is back. Stop it?");
         }
         long startNanos = System.nanoTime();
         Optional<InstalledService> service = InstalledService.of(command.folder());
@@ -108,16 +108,15 @@ final class LifeCommands {
         }
         Duration limit = command.timeout(STOP_LIMIT);
         boolean stopped = background.stop(process, limit, () -> {
-            command.err().println(Terminal.underWay() + "the node hands over its part and ends what is under way");
+            command.err().println(Terminal.underWay() + "the node is transferring any leadership and finishing in-flight requests");
             command.err().flush();
         });
         if (!stopped) {
             throw new Refusal(
                     ExitCode.TIMEOUT,
                     "TIMEOUT",
-                    "The node has not stopped within " + limit.toSeconds() + " s. It goes on stopping: process "
-                            + process.pid() + ".",
-                    "Its log: " + command.folder().log());
+                    "The node did not stop within " + limit.toSeconds() + " s. Process " + process.pid() + " is still shutting down.",
+                    "The node's log: " + command.folder().log());
         }
         say(
                 command,
@@ -134,9 +133,8 @@ final class LifeCommands {
             throw new Refusal(
                     ExitCode.UNREACHABLE,
                     "PERMISSION_DENIED",
-                    "Permission denied: the node runs as " + owner + " (process " + process.pid()
-                            + "), this command as " + self + ".",
-                    "Run it as the user whose node it is, or as root.");
+                    "Permission denied: the node runs as " + owner + " (process " + process.pid() + "), but this command runs as " + self + ".",
+                    "Run the command as the node's owner or as root.");
         }
     }
 

@@ -63,7 +63,7 @@ final class LostOutput {
         return new Refusal(
                 full ? ExitCode.NO_SPACE : ExitCode.INTERNAL_ERROR,
                 full ? "NO_SPACE" : "OUTPUT",
-                "Not all of the output could be written" + (reason.isEmpty() ? "." : ": " + reason + "."),
+                "Could not write all of the output" + (reason.isEmpty() ? "." : ": " + reason + "."),
                 "");
     }
 }

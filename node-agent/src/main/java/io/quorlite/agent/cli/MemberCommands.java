@@ -54,30 +54,29 @@ final class MemberCommands {
 
     @Command(
             name = "remove-node",
-            description = "Removes a member from the cluster for good; it need not be reachable. It stops, and its data"
-                    + " stays.")
+            description = "Permanently removes a node from the cluster, even if it is unreachable. The node stops," + " and its data directory is kept.")
     static final class RemoveNode extends OnMember {
-        @Parameters(index = "0", paramLabel = "NODE", description = "Its name or id.")
+        @Parameters(index = "0", paramLabel = "NODE", description = "The node's name or ID.")
         String node = "";
 
-        @Option(names = "--force", description = "Also where the quorum may be lost by it.")
+        @Option(names = "--force", description = "Proceed even if the cluster may lose quorum.")
         boolean force;
 
         @Override
         ExitCode execute() {
-            Confirmation.ask(this, "Remove " + node + " from the cluster for good?");
+            Confirmation.ask(this, "Permanently remove " + node + " from the cluster?");
             Result result = call("DELETE", node, force ? "?force=true" : "", null);
-            show(result, result.name() + " is no member any more. Its data stays in its directory.");
+            show(result, result.name() + " was removed from the cluster. Its data directory is kept.");
             return ExitCode.OK;
         }
     }
 
-    @Command(name = "promote", description = "Pins a member to having a vote.")
+    @Command(name = "promote", description = "Promotes a node to voter and pins it to that role.")
     static final class Promote extends OnMember {
-        @Parameters(index = "0", paramLabel = "NODE", description = "Its name or id.")
+        @Parameters(index = "0", paramLabel = "NODE", description = "The node's name or ID.")
         String node = "";
 
-        @Option(names = "--auto", description = "Pin it to nothing: the cluster gives it the role it needs.")
+        @Option(names = "--auto", description = "Unpin the node, so that the cluster assigns its role automatically.")
         boolean auto;
 
         @Override
@@ -87,19 +86,19 @@ final class MemberCommands {
         }
     }
 
-    @Command(name = "demote", description = "Pins a member to having no vote.")
+    @Command(name = "demote", description = "Demotes a node to a non-voting role and pins it to that role.")
     static final class Demote extends OnMember {
-        @Parameters(index = "0", paramLabel = "NODE", description = "Its name or id.")
+        @Parameters(index = "0", paramLabel = "NODE", description = "The node's name or ID.")
         String node = "";
 
         @Option(
                 names = "--to",
                 defaultValue = "standby",
                 paramLabel = "ROLE",
-                description = "standby or spare (default: ${DEFAULT-VALUE}).")
+                description = "The new role: standby or spare (default: ${DEFAULT-VALUE}).")
         String role = "standby";
 
-        @Option(names = "--auto", description = "Pin it to nothing: the cluster gives it the role it needs.")
+        @Option(names = "--auto", description = "Unpin the node, so that the cluster assigns its role automatically.")
         boolean auto;
 
         @Override
@@ -114,25 +113,24 @@ final class MemberCommands {
             throw new Refusal(
                     ExitCode.TIMEOUT,
                     "PENDING",
-                    result.name() + " is to be " + role + " and is not yet; it becomes so when it is safe.",
-                    "See: node-agent status");
+                    "The role change is pending: " + result.name() + " becomes " + role + " as soon as that is safe.",
+                    "Check the progress: node-agent status");
         }
         command.show(
                 result,
                 auto
-                        ? result.name() + " has the role that the cluster needs again"
-                        : result.name() + " is " + role + " now, and stays it: node-agent promote --auto "
-                                + result.name() + " undoes that");
+                        ? result.name() + " is unpinned; the cluster assigns its role automatically"
+                        : result.name() + " is now " + role + " and is pinned to that role. To unpin it: node-agent promote --auto " + result.name());
         return ExitCode.OK;
     }
 
-    @Command(name = "move-leader", description = "Has another member lead.")
+    @Command(name = "move-leader", description = "Transfers leadership to another node.")
     static final class MoveLeader extends OnMember {
         @Parameters(
                 index = "0",
                 arity = "0..1",
                 paramLabel = "NODE",
-                description = "Which (default: the most up-to-date voter).")
+                description = "The new leader (default: the most up-to-date voter).")
         @Nullable String node;
 
         @Override
@@ -147,8 +145,8 @@ final class MemberCommands {
             } else {
                 out().println(
                                 moved.from().equals(moved.leader())
-                                        ? moved.leader() + " leads already"
-                                        : "Leadership went from " + moved.from() + " to " + moved.leader());
+                                        ? moved.leader() + " is already the leader"
+                                        : "Transferred leadership from " + moved.from() + " to " + moved.leader());
             }
             return ExitCode.OK;
         }
@@ -156,13 +154,12 @@ final class MemberCommands {
 
     @Command(
             name = "drain",
-            description = "Has a member give up leadership and vote until undrain, as before maintenance; it goes on"
-                    + " replicating.")
+            description = "Drains a node for maintenance: it is neither leader nor voter until undrain, but" + " continues to replicate.")
     static final class Drain extends OnMember {
-        @Parameters(index = "0", arity = "0..1", paramLabel = "NODE", description = "Which (default: this one).")
+        @Parameters(index = "0", arity = "0..1", paramLabel = "NODE", description = "The node's name or ID (default: this node).")
         @Nullable String node;
 
-        @Option(names = "--force", description = "Also where the quorum may be lost by it.")
+        @Option(names = "--force", description = "Proceed even if the cluster may lose quorum.")
         boolean force;
 
         @Override
@@ -171,23 +168,21 @@ final class MemberCommands {
             show(
                     result,
                     result.state().equals("drained")
-                            ? result.name() + " has neither vote nor leadership. Undo: node-agent undrain "
-                                    + result.name()
-                            : result.name()
-                                    + " gives up vote and leadership as soon as that is safe; see: node-agent status");
+                            ? result.name() + " is drained: it is neither leader nor voter. Undo: node-agent undrain " + result.name()
+                            : result.name() + " is draining: it stops being leader or voter as soon as that is safe. Check the" + " progress: node-agent status");
             return ExitCode.OK;
         }
     }
 
-    @Command(name = "undrain", description = "Lets a member have a vote again.")
+    @Command(name = "undrain", description = "Allows a drained node to become a voter again.")
     static final class Undrain extends OnMember {
-        @Parameters(index = "0", arity = "0..1", paramLabel = "NODE", description = "Which (default: this one).")
+        @Parameters(index = "0", arity = "0..1", paramLabel = "NODE", description = "The node's name or ID (default: this node).")
         @Nullable String node;
 
         @Override
         ExitCode execute() {
             Result result = call("POST", named(node), "/undrain", null);
-            show(result, result.name() + " may have a vote again");
+            show(result, result.name() + " is no longer drained and can become a voter again");
             return ExitCode.OK;
         }
     }
@@ -195,12 +190,12 @@ final class MemberCommands {
     @Command(
             name = "weight",
             description =
-                    "Sets a member's weight: of two candidates for a role the one with the lower weight is preferred.")
+                    "Sets a node's weight. If two nodes are candidates for a role, the one with the lower" + " weight is preferred.")
     static final class Weight extends OnMember {
-        @Parameters(index = "0", paramLabel = "NODE", description = "Its name or id.")
+        @Parameters(index = "0", paramLabel = "NODE", description = "The node's name or ID.")
         String node = "";
 
-        @Parameters(index = "1", paramLabel = "N", description = "A whole number; 0 is where all start.")
+        @Parameters(index = "1", paramLabel = "N", description = "The weight, an integer. Every node starts with 0.")
         int weight;
 
         @Override
@@ -214,8 +209,7 @@ final class MemberCommands {
     @Command(
             name = "compact",
             description =
-                    "Forgets all history but the newest and frees what it took; watches and reads of old revisions"
-                            + " end.")
+                    "Compacts the key history up to the current revision and frees its space. Watches and" + " reads of older revisions then fail.")
     static final class Compact extends AgentCommand {
         record Done(String revision) {}
 

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.Map;
 import picocli.CommandLine.Command;
 
-@Command(name = "members", description = "Lists the members.")
+@Command(name = "members", description = "Lists the cluster's members.")
 final class MembersCommand extends AgentCommand {
     @Override
     ExitCode execute() {

@@ -21,15 +21,14 @@ import picocli.CommandLine.Option;
 /** {@code monitoring}: generates configuration files for Prometheus and Grafana. */
 @Command(
         name = "monitoring",
-        description = "Helps to watch the cluster with Prometheus and Grafana.",
+        description = "Generates Prometheus and Grafana configuration for the cluster.",
         subcommands = MonitoringCommand.Export.class)
 final class MonitoringCommand extends GroupCommand {
     @Command(
             name = "export",
             description = {
-                "Writes what Prometheus and Grafana need to watch this cluster: a configuration that scrapes its nodes,"
-                        + " alert rules, and a dashboard.",
-                "Write them anew when nodes have come or gone. Files that somebody has changed are left as they are."
+                "Writes a Prometheus scrape configuration for the cluster's nodes, alert rules, and a" + " Grafana dashboard.",
+                "Run the command again after adding or removing nodes. Files that were edited by hand are" + " not overwritten."
             })
     static final class Export extends AgentCommand {
         private static final Duration CALL = Duration.ofSeconds(10);
@@ -41,14 +40,14 @@ final class MonitoringCommand extends GroupCommand {
                 names = "--dir",
                 paramLabel = "DIR",
                 required = true,
-                description = "Where to; made if it is not there.")
+                description = "The output directory, which is created if it does not exist.")
         @SuppressWarnings("NullAway.Init") // picocli sets it
         Path directory;
 
         @Option(
                 names = "--cluster",
                 paramLabel = "NAME",
-                description = "What the cluster is called there (default: the beginning of its id).")
+                description = "The cluster's name in Prometheus and Grafana (default: the short cluster ID).")
         @Nullable String cluster;
 
         @Option(names = "--force", description = "Also replace files that this command did not write.")
@@ -85,7 +84,7 @@ final class MonitoringCommand extends GroupCommand {
                     .toList();
             if (targets.isEmpty()) {
                 throw new Refusal(
-                        ExitCode.UNREACHABLE, "No node has said yet where it can be reached. Try again in a moment.");
+                        ExitCode.UNREACHABLE, "No node has published its address yet. Retry in a moment.");
             }
             Path pki = folder().pki();
             ScrapeConfiguration.Tls tls = new ScrapeConfiguration.Tls(
@@ -137,11 +136,9 @@ final class MonitoringCommand extends GroupCommand {
             out().println("Try it: prometheus --config.file="
                     + NodeNamed.quoted(written.get(0).toString()));
             if (scrape.tls() != null) {
-                out().println("Its account must be able to read " + scrape.tls().key()
-                        + ", with which the cluster can be" + " operated.");
+                out().println("The Prometheus user must be able to read " + scrape.tls().key() + ". This key grants admin access to the cluster.");
             } else {
-                out().println("These nodes speak plain text: the rules and panels of what etcd has no names for find"
-                        + " nothing.");
+                out().println("These nodes run without TLS and expose only the etcd-compatible metrics, so rules and" + " panels for Quorlite's own metrics will have no data.");
             }
         }
     }

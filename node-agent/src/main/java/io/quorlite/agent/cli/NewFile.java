@@ -23,13 +23,13 @@ final class NewFile {
         Path folder = target.getParent();
         if (folder != null && !Files.isDirectory(folder)) {
             throw new Refusal(
-                    ExitCode.USAGE, "There is no folder " + folder + ". Make it, or name another: --file FILE");
+                    ExitCode.USAGE, "Directory " + folder + " does not exist. Create it, or specify another path.");
         }
         return target;
     }
 
     static Refusal exists(Path target) {
         return new Refusal(
-                ExitCode.CONFLICT, "FILE_EXISTS", "There is a " + target + " already; it was left as it is.", "");
+                ExitCode.CONFLICT, "FILE_EXISTS", target + " already exists and was not overwritten.", "");
     }
 }

@@ -11,7 +11,7 @@ import picocli.CommandLine.IVersionProvider;
 /** The root {@code node-agent} command. Its subcommands are listed in the order in which users typically need them. */
 @Command(
         name = "node-agent",
-        description = "A node of a replicated datastore that speaks etcd v3.",
+        description = "Runs and manages a node of Quorlite, a replicated datastore with an etcd v3 API.",
         mixinStandardHelpOptions = true,
         versionProvider = NodeAgent.Versions.class,
         synopsisSubcommandLabel = "COMMAND")

@@ -39,7 +39,7 @@ record NodeRun(
         if (configuration.isSecured() && !folder.isInitialised()) {
             throw new Refusal(
                     ExitCode.USAGE,
-                    "There is no node in " + directory + " yet. Make one: node-agent init, or node-agent join <token>");
+                    "No node found in " + directory + ". Create one: node-agent init, or node-agent join <token>");
         }
         NodeSettings node = node(configuration, directory);
         requireFree(node);

@@ -91,7 +91,7 @@ final class NodeSetup {
                     ExitCode.USAGE,
                     "ADVERTISE",
                     "--advertise: '" + host + "' is neither an IP address nor a host name.",
-                    "Give one that others reach this host at, such as --advertise " + hostAddress());
+                    "Specify an address at which other nodes can reach this host, such as --advertise " + hostAddress());
         }
     }
 
@@ -107,18 +107,17 @@ final class NodeSetup {
                     return "";
                 }
             }
-            problem = host + " is no address of this host";
+            problem = host + " is not an address of this host";
         } catch (UnknownHostException e) {
-            problem = "no address is known for " + host;
+            problem = "cannot resolve " + host;
         }
-        return "--advertise: " + problem + ". Others reach this node only if something forwards to it from there;"
-                + " an address of its own is " + hostAddress() + ".";
+        return "--advertise: " + problem + ". Other nodes can reach this node only if that address is forwarded to it. A local" + " address of this host is " + hostAddress() + ".";
     }
 
     /** Warns, before anything is created, if peers may be unable to reach the advertised address. */
     void confirmAddress(AgentCommand command) {
         if (!doubt.isEmpty()) {
-            Confirmation.warn(command, doubt, "Go on with it?");
+            Confirmation.warn(command, doubt, "Continue with the advertised address?");
         }
     }
 
@@ -174,8 +173,7 @@ final class NodeSetup {
         if (stored != null && given != null && !stored.equals(given)) {
             throw new Refusal(
                     ExitCode.CONFLICT,
-                    "The data in " + folder.root() + " is of a node named " + stored
-                            + "; leave --name out, or give --name " + stored);
+                    "The data in " + folder.root() + " belongs to a node named " + stored + "; omit --name, or use --name " + stored);
         }
         String name = stored != null ? stored : given != null ? given : defaultName(host());
         LeafIdentity.requireName(stored != null ? "the data in " + folder.root() : "--name", name);
@@ -255,10 +253,8 @@ final class NodeSetup {
             throw new Refusal(
                     ExitCode.PREFLIGHT,
                     "PREFLIGHT",
-                    "This host is not fit for the node: " + first.name() + " " + first.value()
-                            + (first.advice().isEmpty() ? "" : " (" + first.advice() + ")")
-                            + (rejected.size() > 1 ? ", and " + (rejected.size() - 1) + " more" : "") + ".",
-                    "See all: node-agent sysinfo --data-dir " + folder.root());
+                    "This host failed a preflight check: " + first.name() + " " + first.value() + (first.advice().isEmpty() ? "" : " (" + first.advice() + ")") + (rejected.size() > 1 ? ", and " + (rejected.size() - 1) + " more" : "") + ".",
+                    "Show all checks: node-agent sysinfo --data-dir " + folder.root());
         }
         return findings;
     }

@@ -77,7 +77,7 @@ final class NodeStart {
     /** Returns the node's last log line if it has exited, otherwise empty. */
     Optional<String> lastWords() throws IOException, InterruptedException {
         return ended().map(ended -> ended.words().isEmpty()
-                ? "it has said nothing"
+                ? "no log output"
                 : ended.words().get(ended.words().size() - 1));
     }
 

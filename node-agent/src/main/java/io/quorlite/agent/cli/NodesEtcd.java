@@ -32,9 +32,8 @@ final class NodesEtcd {
             throw new Refusal(
                     ExitCode.USAGE,
                     "NOT_LOCAL",
-                    "Keys are copied on a node of the cluster, not from elsewhere: " + node.endpoint()
-                            + " is another host.",
-                    "Type the command there, without --endpoint.");
+                    "import and export must run on a node of the cluster, but " + node.endpoint() + " is a remote endpoint.",
+                    "Run the command on that host, without --endpoint.");
         }
         NodeStatus status = node.get("/v1/node", NodeStatus.class, CALL);
         Path socket = local.socket().resolveSibling("etcd.sock");

@@ -41,14 +41,13 @@ final class OldData {
                 throw new Refusal(
                         ExitCode.CONFLICT,
                         "MEMBER",
-                        "The node in " + folder.root() + " is a member of that cluster already.",
+                        "The node in " + folder.root() + " is already a member of that cluster.",
                         "Start it: node-agent start");
             }
             throw new Refusal(
                     ExitCode.CONFLICT,
                     "DATA_PRESENT",
-                    "Node has data of cluster " + cluster(folder) + ". Refusing to join. Use --reset to move it to "
-                            + folder.root() + (InPlaceMove.isNeeded(folder.root()) ? "/" : ".") + "old-<timestamp>",
+                    "Refused to join: the data directory contains data of cluster " + cluster(folder) + ". Use --reset to move it to " + folder.root() + (InPlaceMove.isNeeded(folder.root()) ? "/" : ".") + "old-<timestamp>",
                     "");
         }
     }
@@ -64,7 +63,7 @@ final class OldData {
             throw new Refusal(
                     ExitCode.CONFLICT,
                     "RUNS",
-                    "A node runs on " + folder.root() + ".",
+                    "A node is running in " + folder.root() + ".",
                     "Stop it first: node-agent stop --data-dir " + folder.root());
         }
     }

@@ -27,7 +27,16 @@ final class ProgressLines {
 
     /** Reports a completed step as {@code ✔ label text}. */
     void done(String label, String text) {
-        if (isSilent("done", label, text)) {
+        done(label, label, text);
+    }
+
+    /**
+     * Reports a completed step whose label differs from its name in machine-readable output.
+     *
+     * @param phase the value of the {@code phase} field, on which scripts may depend
+     */
+    void done(String phase, String label, String text) {
+        if (isSilent("done", phase, text)) {
             return;
         }
         endLine();

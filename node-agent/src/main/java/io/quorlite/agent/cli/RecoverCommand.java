@@ -1,5 +1,6 @@
 package io.quorlite.agent.cli;
 
+import io.quorlite.agent.refusal.Suggestion;
 import io.quorlite.agent.admin.AdminClient;
 import io.quorlite.agent.admin.Endpoint;
 import io.quorlite.agent.admin.NodeStatus;
@@ -37,7 +38,7 @@ import picocli.CommandLine.Option;
 /** {@code recover}: disaster recovery after the quorum has been lost permanently. */
 @Command(
         name = "recover",
-        description = "Makes a cluster of what is left when a majority of the voters is lost for good.",
+        description = "Recovers a cluster from a surviving node after quorum has been lost permanently.",
         subcommands = {RecoverCommand.Inspect.class, RecoverCommand.ForceSingle.class})
 final class RecoverCommand extends GroupCommand {
     private static final Duration CALL = Duration.ofSeconds(3);
@@ -47,7 +48,7 @@ final class RecoverCommand extends GroupCommand {
             throw new Refusal(
                     ExitCode.CONFLICT,
                     "RUNS",
-                    "The node in " + directory + " runs.",
+                    "The node in " + directory + " is still running.",
                     "Stop it first: node-agent stop --data-dir " + directory);
         }
         return QuorumLoss.inspect(directory);
@@ -66,7 +67,7 @@ final class RecoverCommand extends GroupCommand {
     @Command(
             name = "inspect",
             description =
-                    "Shows how far the log of this stopped node reaches; with -o json for force-single elsewhere.")
+                    "Shows the last Raft log position of this stopped node. Use -o json to produce the input" + " for 'force-single --position' on another host.")
     static final class Inspect extends AgentCommand {
         @Override
         ExitCode execute() throws Exception {
@@ -85,19 +86,17 @@ final class RecoverCommand extends GroupCommand {
 
     /** Returns the warning for a replica that is known to have diverged; see {@link QuorumLoss#isKnownWrong}. */
     private static String doubt(LogReach replica) {
-        return "The data of " + replica.name()
-                + " is known to be wrong: most members had something else, and it was not"
-                + " replaced yet. Rather go on with another node whose log reaches as far.";
+        return "The data of " + replica.name() + " has diverged from the majority and has not been repaired yet. Prefer to recover from" + " another node whose Raft log is equally up to date.";
     }
 
     private static TextTable table(List<LogReach> replicas) {
-        TextTable table = new TextTable("NODE", "TERM", "INDEX", "SURELY COMMITTED", "CLUSTER", "MEMBERS");
+        TextTable table = new TextTable("NODE", "TERM", "INDEX", "KNOWN COMMITTED", "CLUSTER", "MEMBERS");
         for (LogReach replica : replicas) {
             table.row(
                     replica.name(),
                     String.valueOf(replica.lastTerm()),
                     String.valueOf(replica.lastIndex()),
-                    replica.committedIndex() == 0 ? "not known" : "to " + replica.committedIndex(),
+                    replica.committedIndex() == 0 ? "unknown" : "up to " + replica.committedIndex(),
                     replica.clusterId(),
                     String.join(",", replica.members()));
         }
@@ -107,14 +106,9 @@ final class RecoverCommand extends GroupCommand {
     @Command(
             name = "force-single",
             description = {
-                "Makes this stopped node the only member of a new cluster with its data. The old cluster is to end: its"
-                        + " other members are refused here and join again by token.",
-                "Members that are left behind and reach this node when they start find out that their cluster is over,"
-                        + " and stop. Those that do not reach it, run an older version or talk in plain text cannot know:"
-                        + " a majority of them can go on as the old cluster and take writes that the new one never sees."
-                        + " So reset each of them before it starts again; what to type there is printed at the end.",
-                "Compare all replicas first: stop those that are left, and give their directories with --compare, or"
-                        + " what 'recover inspect -o json' says there with --position."
+                "Creates a new single-node cluster from the data of this stopped node, replacing the old" + " cluster. The new cluster rejects the other old members; they must rejoin with a token.",
+                "An old member that reaches this node at startup detects that its cluster was replaced," + " and stops. Members that cannot reach it, run an older version or run without TLS cannot" + " detect that: a quorum of them can continue as the old cluster and accept writes that" + " the new cluster never sees (split brain). Reset each old member before it starts again;" + " the commands are printed at the end.",
+                "Compare all replicas first: stop the surviving nodes, then pass their data directories" + " with --compare, or their output of 'recover inspect -o json' with --position."
             })
     static final class ForceSingle extends AgentCommand {
         private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -125,12 +119,12 @@ final class RecoverCommand extends GroupCommand {
         @Option(
                 names = "--position",
                 paramLabel = "FILE",
-                description = "What recover inspect -o json said on another host.")
+                description = "A file with the output of 'recover inspect -o json' from another host.")
         List<Path> positions = new ArrayList<>();
 
         @Option(
                 names = "--i-accept-data-loss",
-                description = "Go on, knowing that what only the lost members have is lost.")
+                description = "Confirm that writes stored only on the lost members are discarded.")
         boolean accepted;
 
         @Override
@@ -154,7 +148,7 @@ final class RecoverCommand extends GroupCommand {
                         ExitCode.REFUSED_UNSAFE,
                         "NOT_ACCEPTED",
                         "Nothing was changed.",
-                        "To go on: node-agent recover force-single --i-accept-data-loss" + global.forThisNode());
+                        "To proceed: node-agent recover force-single --i-accept-data-loss" + global.forThisNode());
             }
             if (folder.isInitialised()) {
                 new NodeStart(folder).requireOwner(); // check before changing anything
@@ -188,18 +182,14 @@ final class RecoverCommand extends GroupCommand {
                         throw new Refusal(
                                 ExitCode.REFUSED_UNSAFE,
                                 "CLUSTER_WORKS",
-                                "Refused: " + member.name()
-                                        + " serves, so the cluster has its quorum. Start this node: it"
-                                        + " catches up by itself.",
+                                "Refused: " + member.name() + " is serving requests, so the cluster has quorum. Start this node; it catches up automatically.",
                                 "");
                     } else {
                         throw new Refusal(
                                 ExitCode.REFUSED_UNSAFE,
                                 "REPLICA_RUNS",
-                                "Refused: " + member.name()
-                                        + " runs, and its log cannot be compared while it does. Stop it,"
-                                        + " and give what it has with --position (or --compare).",
-                                "There: node-agent stop; node-agent recover inspect -o json");
+                                "Refused: " + member.name() + " is running, so its Raft log cannot be compared. Stop it, and pass its log position with" + " --position (or its data directory with --compare).",
+                                "To get the position: " + Suggestion.on(member.name(), "stop") + "; " + Suggestion.on(member.name(), "recover inspect -o json"));
                     }
                 }
             }
@@ -231,20 +221,16 @@ final class RecoverCommand extends GroupCommand {
                 throw new Refusal(
                         ExitCode.REFUSED_UNSAFE,
                         "REPLICA_RUNS",
-                        "Refused: something listens where " + member.name()
-                                + " does, and cannot be asked what it has: " + answer.getMessage() + ". Stop it,"
-                                + " and give what it has with --position (or --compare).",
-                        "There: node-agent stop; node-agent recover inspect -o json");
+                        "Refused: a process is listening at the address of " + member.name() + ", but its status cannot be queried: " + answer.getMessage() + ". Stop that node, and pass its log position with --position (or its data directory with" + " --compare).",
+                        "To get the position: " + Suggestion.on(member.name(), "stop") + "; " + Suggestion.on(member.name(), "recover inspect -o json"));
             }
         }
 
         private static String warning(LogReach own, List<String> unseen) {
             String lost = unseen.isEmpty()
-                    ? "All replicas were compared, and none reaches further than that of " + own.name() + "."
-                    : "Not compared: " + String.join(", ", unseen)
-                            + ". Writes that were acknowledged and are only there are lost.";
-            return lost + "\n" + own.name() + " becomes the only member of a new cluster, with all " + own.lastIndex()
-                    + " entries of its log." + unsure(own);
+                    ? "All replicas were compared, and none is more up to date than " + own.name() + "."
+                    : "Not compared: " + String.join(", ", unseen) + ". Acknowledged writes that exist only on those nodes will be lost.";
+            return lost + "\n" + own.name() + " becomes the only member of a new cluster, with all " + own.lastIndex() + " entries of its Raft log." + unsure(own);
         }
 
         /**
@@ -255,11 +241,7 @@ final class RecoverCommand extends GroupCommand {
             if (own.committedIndex() >= own.lastIndex()) {
                 return "";
             }
-            return " Of those "
-                    + (own.committedIndex() == 0 ? "" : "after " + own.committedIndex() + " ")
-                    + "it has no note whether the old cluster committed them, as is usual after a crash: writes that were"
-                    + " acknowledged are among them, and at the very end there may be some that never were. All count as"
-                    + " written.";
+            return " The entries " + (own.committedIndex() == 0 ? "" : "after index " + own.committedIndex() + " ") + "are not known to be committed, as is usual after a crash. They include acknowledged" + " writes, and the last few may be writes that were never acknowledged. All are treated as" + " committed.";
         }
 
         private void recover(DataFolder folder, LogReach own, LogPosition position, ProgressLines progress)
@@ -276,8 +258,7 @@ final class RecoverCommand extends GroupCommand {
             if (folder.isInitialised()) {
                 NodeStatus status = new NodeStart(folder).begin().awaitReady(true, timeout(LIMIT));
                 progress.done("node " + own.name() + " started", "revision " + status.revision());
-                progress.say("Add the others again: here, for each, node-agent add-node" + global.forThisNode()
-                        + "; and there: node-agent join --reset <token>");
+                progress.say("To add each other node again, run here: node-agent add-node" + global.forThisNode() + "; then: " + Suggestion.on("that node", "join --reset <token>"));
                 progress.say("Clients over TCP need the new certificate in "
                         + folder.pki().resolve("client.crt"));
             }
@@ -299,9 +280,7 @@ final class RecoverCommand extends GroupCommand {
                 return "The old cluster had no other members.";
             }
             StringBuilder text =
-                    new StringBuilder("The old cluster's other members must not run with their data again: a"
-                            + " majority of them could go on without this node. Those that reach it notice and stop. To be sure,"
-                            + " on each, before it starts (with its --data-dir, where it has one of its own):");
+                    new StringBuilder("The old cluster's other members must not start with their old data: a quorum of them" + " could continue without this node (split brain). Members that reach this node detect the" + " recovery and stop. To be safe, run these commands on each host before its node starts" + " (add --data-dir if it is not the default):");
             for (Member member : leftBehind) {
                 text.append("\n  ")
                         .append(member.name())
@@ -321,7 +300,7 @@ final class RecoverCommand extends GroupCommand {
                 return;
             }
             Path aside = new PkiDirectory(folder.pki()).setAside();
-            progress.done("certificates", "of the old cluster are in " + aside);
+            progress.done("certificates", "moved the old cluster's certificates to " + aside);
         }
     }
 }

@@ -140,7 +140,7 @@ final class Rehearsal {
     private void run(Host host) {
         NodeRun line = PlainRun.read(Map.of(), host.line("run"));
         if (line == null) {
-            throw new IllegalStateException("a node's line is not plain any more");
+            throw new IllegalStateException("PlainRun cannot parse the command line of the warm-up node");
         }
         try {
             line.execute(new PrintWriter(Writer.nullWriter()), null);
@@ -156,7 +156,7 @@ final class Rehearsal {
             try (Socket socket = new Socket(HOST, port)) {
                 return;
             } catch (IOException e) {
-                requireLife(node, deadlineNanos, "it does not listen on port " + port);
+                requireLife(node, deadlineNanos, "it is not listening on port " + port);
                 TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
             }
         }
@@ -168,7 +168,7 @@ final class Rehearsal {
 
     private static void requireLife(Thread node, long deadlineNanos, String problem) {
         if (!node.isAlive() || System.nanoTime() > deadlineNanos) {
-            throw new Refusal(ExitCode.TIMEOUT, "the node does not run: " + problem);
+            throw new Refusal(ExitCode.TIMEOUT, "the warm-up node is not running: " + problem);
         }
     }
 
@@ -223,7 +223,7 @@ final class Rehearsal {
         String[] ready = {"status", "--wait", "ready", "--data-dir", host.data().toString()};
         long deadlineNanos = deadline();
         while (execute(new StringWriter(), ready) == ExitCode.UNREACHABLE.number()) { // the admin socket is not up yet
-            requireLife(node, deadlineNanos, "nobody answers in " + host.data());
+            requireLife(node, deadlineNanos, "no response from the admin socket in " + host.data());
             TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
         }
     }

@@ -16,12 +16,12 @@ import picocli.CommandLine.Option;
 /** {@code reset}: removes the node from this host. Its data is moved aside, not deleted. */
 @Command(
         name = "reset",
-        description = "Stops this node and moves its data directory aside, so that init or join can begin anew.")
+        description = "Stops this node and moves its data directory aside, so that init or join can start from scratch.")
 final class ResetCommand extends AgentCommand {
     private static final Duration CALL = Duration.ofSeconds(10);
     private static final Duration STOP = Duration.ofSeconds(60);
 
-    @Option(names = "--force", description = "Also where the node is still a member of a cluster with others.")
+    @Option(names = "--force", description = "Proceed even if the node is still a member of a multi-node cluster.")
     boolean force;
 
     @Override
@@ -30,7 +30,7 @@ final class ResetCommand extends AgentCommand {
         folder.requireAccess();
         OldData.finishInPlace(folder);
         if (!OldData.exists(folder)) {
-            out().println((Files.exists(folder.root()) ? "there is no node in " : "there is nothing in ")
+            out().println((Files.exists(folder.root()) ? "nothing to reset: no node found in " : "nothing to reset: no such directory: ")
                     + folder.root());
             return ExitCode.OK;
         }
@@ -43,7 +43,7 @@ final class ResetCommand extends AgentCommand {
         if (running.isPresent() && !background.stop(running.get(), timeout(STOP), () -> {})) {
             throw new Refusal(
                     ExitCode.TIMEOUT,
-                    "The node does not stop: process " + running.get().pid());
+                    "The node (process " + running.get().pid() + ") did not stop before the timeout.");
         }
         Path aside = OldData.moveAside(folder);
         if (global.output.isMachine()) {
@@ -51,9 +51,9 @@ final class ResetCommand extends AgentCommand {
         } else if (global.output == OutputForm.QUIET) {
             out().println(aside);
         } else {
-            out().println("The node's data is in " + aside + " now.");
-            out().println("To have it back: " + OldData.wayBack(folder, aside));
-            out().println("When nobody needs it any more: rm -r " + NodeNamed.quoted(aside.toString()));
+            out().println("Moved the node's data to " + aside + ".");
+            out().println("To restore it: " + OldData.wayBack(folder, aside));
+            out().println("To delete it permanently: rm -r " + NodeNamed.quoted(aside.toString()));
         }
         return ExitCode.OK;
     }
@@ -67,17 +67,14 @@ final class ResetCommand extends AgentCommand {
             throw new Refusal(
                     ExitCode.REFUSED_UNSAFE,
                     "MEMBER",
-                    "Refused: the node runs and does not say whether others count on it: " + e.getMessage()
-                            + ". Stop it first: node-agent stop" + global.forThisNode() + ". To override: --force",
+                    "Refused: the node is running, and its cluster membership cannot be checked: " + e.getMessage() + ". Stop it first: node-agent stop" + global.forThisNode() + ". To override: --force",
                     "");
         }
         if (cluster.members().size() > 1) {
             throw new Refusal(
                     ExitCode.REFUSED_UNSAFE,
                     "MEMBER",
-                    "Refused: this node is one of " + cluster.members().size()
-                            + " members, and the others would go on counting on it. Leave first: node-agent leave"
-                            + global.forThisNode() + ". To override: --force",
+                    "Refused: this node is one of " + cluster.members().size() + " members, and a reset would not remove it from the cluster. Leave the cluster first:" + " node-agent leave" + global.forThisNode() + ". To override: --force",
                     "");
         }
     }

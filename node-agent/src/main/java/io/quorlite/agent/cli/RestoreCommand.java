@@ -1,5 +1,6 @@
 package io.quorlite.agent.cli;
 
+import io.quorlite.agent.refusal.Suggestion;
 import io.quorlite.agent.admin.NodeStatus;
 import io.quorlite.agent.admin.RestoreRoute;
 import io.quorlite.agent.config.DataFolder;
@@ -41,20 +42,18 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "restore",
         description = {
-            "Gives the cluster the data of a backup. What was written after the backup is gone; what was there before is"
-                    + " kept aside.",
-            "Where the node runs, all nodes of its cluster take the data at the same time, and go on.",
-            "Where it does not run, it becomes the only member of a new cluster, and is started; the others join it by"
-                    + " token. It keeps its name and addresses. Where there is no node yet, they are settled as by 'init'."
+            "Restores the cluster's data from a backup. Writes made after the backup are lost; a copy" + " of the previous data is kept.",
+            "If the node is running, all nodes of its cluster load the backup at the same time and" + " keep running.",
+            "If the node is stopped, it becomes the only member of a new cluster and is started; the" + " other nodes rejoin with a token. It keeps its name and addresses. If no node exists" + " yet, they are chosen as for 'init'."
         })
 final class RestoreCommand extends AgentCommand {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
-    @Parameters(paramLabel = "FILE", description = "The backup, as 'backup create' or 'etcdctl snapshot save' made it.")
+    @Parameters(paramLabel = "FILE", description = "The backup file, from 'backup create' or 'etcdctl snapshot save'.")
     @SuppressWarnings("NullAway.Init") // picocli sets it
     Path file;
 
-    @Option(names = "--dry-run", description = "Say what would be done, and change nothing.")
+    @Option(names = "--dry-run", description = "Show what would be done, and change nothing.")
     boolean dryRun;
 
     @Option(names = "--other-cluster", description = "Accept another cluster's backup in a running cluster.")
@@ -80,20 +79,20 @@ final class RestoreCommand extends AgentCommand {
 
     @Option(
             names = "--force",
-            description = "All four overrides above. None of them allows a restore that would stop a node.")
+            description = "Apply --other-cluster, --without-unreachable, --before-finalize and --others-running." + " None of them allows a restore that would stop a node.")
     boolean force;
 
     @Option(
             names = "--bump-revision",
             paramLabel = "N",
             description =
-                    "Continue at the backup's revision plus N (default: at least a billion higher, following the clock).")
+                    "Continue at the backup's revision plus N (default: at least a billion higher, derived" + " from the current time).")
     @Nullable Long bumpRevision;
 
     @Option(
             names = "--passphrase-file",
             paramLabel = "FILE",
-            description = "Of an encrypted backup: what has its passphrase in the first line.")
+            description = "Decrypt the backup with the passphrase in the first line of this file.")
     @Nullable Path passphraseFile;
 
     @Mixin
@@ -106,7 +105,7 @@ final class RestoreCommand extends AgentCommand {
     @Override
     ExitCode execute() throws Exception {
         if (bumpRevision != null && bumpRevision < 1) {
-            throw new Refusal(ExitCode.USAGE, "--bump-revision: at least 1, not " + bumpRevision);
+            throw new Refusal(ExitCode.USAGE, "--bump-revision: must be at least 1, not " + bumpRevision);
         }
         try (DecryptedFile opened = DecryptedFile.of(file, passphraseFile)) {
             decrypted = opened;
@@ -139,7 +138,7 @@ final class RestoreCommand extends AgentCommand {
         } catch (DamagedBackupException e) {
             throw BackupCommand.damaged(file, e);
         } catch (StorageException e) {
-            throw BackupCommand.damaged(file, new DamagedBackupException("its records are damaged: " + e.getMessage()));
+            throw BackupCommand.damaged(file, new DamagedBackupException("its records are corrupt: " + e.getMessage()));
         }
         NodeHeap.requireRoom(folder, facts.indexBytes());
         RestoredFolder restored = RestoredFolder.of(folder, given(folder));
@@ -161,7 +160,7 @@ final class RestoreCommand extends AgentCommand {
         }
         Path aside = make(progress, restored, seen);
         if (aside != null) {
-            progress.done("old data", "is in " + aside);
+            progress.done("old data", "moved to " + aside);
         }
         NodeStatus status = new NodeStart(folder).begin().awaitReady(true, timeout(LIMIT));
         progress.done("node " + status.name() + " started", "revision " + status.revision());
@@ -205,9 +204,7 @@ final class RestoreCommand extends AgentCommand {
         if (folder.isInitialised() && !given.isEmpty()) {
             throw new Refusal(
                     ExitCode.USAGE,
-                    "The node in " + folder.root() + " keeps its settings: leave out "
-                            + given.keySet().iterator().next().option()
-                            + ", or begin anew with node-agent reset" + global.forThisNode());
+                    "A restore cannot change the settings of the node in " + folder.root() + ": omit " + given.keySet().iterator().next().option() + ", or first reset the node with node-agent reset" + global.forThisNode());
         }
         return given;
     }
@@ -252,9 +249,8 @@ final class RestoreCommand extends AgentCommand {
                 throw new Refusal(
                         ExitCode.REFUSED_UNSAFE,
                         "CLUSTER_RUNS",
-                        "Refused: " + other.name() + " at "
-                                + other.peerAddress().host() + " still runs, and would go on as the old cluster.",
-                        "There: node-agent stop. To override: --others-running");
+                        "Refused: " + other.name() + " at " + other.peerAddress().host() + " is still running, and would continue as the old cluster.",
+                        "Stop it first: " + Suggestion.on(other.name(), "stop") + ". To override: --others-running");
             }
         }
     }
@@ -282,12 +278,8 @@ final class RestoreCommand extends AgentCommand {
             List<String> changes) {
         NodeSettings settings = restored.settings();
 
-        progress.done("backup is whole", backup.content());
-        progress.say("Would "
-                + (restored.replacesData() ? "move " + restored.folder().root() + " aside, " : "")
-                + "make " + settings.name() + " the only member of a new cluster with its data in "
-                + restored.folder().root() + ", and start it at about revision " + revision
-                + ". Older ones count as compacted. What was written after the backup is not in it.");
+        progress.done("backup is whole", "backup verified", backup.content());
+        progress.say("Would " + (restored.replacesData() ? "move " + restored.folder().root() + " aside, " : "") + "make " + settings.name() + " the only member of a new cluster with its data in " + restored.folder().root() + ", and start it at about revision " + revision + ". Older revisions would count as compacted. Writes made after the backup would be lost.");
         changes.forEach(progress::say);
         others.forEach(other -> progress.say("Then " + other.name() + " would have to join again."));
         progress.say("Nothing was changed.");
@@ -304,17 +296,14 @@ final class RestoreCommand extends AgentCommand {
     private void report(
             ProgressLines progress, DataFolder folder, NodeStatus status, List<Member> others, @Nullable Path aside) {
         String id = StatusTable.shortId(status.clusterId());
-        progress.say("Cluster " + id + " is ready, with one node. Add the others: here, for each, node-agent add-node"
-                + global.forThisNode() + "; and there: node-agent join --reset <token>");
+        progress.say("Cluster " + id + " is ready, with one node. To add each other node, run here: node-agent add-node" + global.forThisNode() + "; then: " + Suggestion.on("that node", "join --reset <token>"));
         if (!others.isEmpty()) {
             progress.say(
-                    "The old cluster's other members must not run with their data again: a majority of them would go"
-                            + " on as the old cluster. Those that do not join: node-agent reset --yes");
+                    "The old cluster's other members must not start with their old data: a quorum of them" + " would continue as the old cluster (split brain). Reset those that do not rejoin: " + Suggestion.on("each of them", "reset --yes"));
         }
         progress.say("Clients over TCP need the new ca.crt, client.crt and client.key in " + folder.pki());
         if (aside != null) {
-            progress.say("To have the old data back: node-agent stop" + global.forThisNode()
-                    + "; node-agent reset --yes" + global.forThisNode() + "; " + OldData.wayBack(folder, aside));
+            progress.say("To return to the old data: node-agent stop" + global.forThisNode() + "; node-agent reset --yes" + global.forThisNode() + "; " + OldData.wayBack(folder, aside));
         }
         Map<String, Object> result = new LinkedHashMap<>();
         result.put("type", "result");

@@ -11,12 +11,12 @@ import picocli.CommandLine.Option;
         description = "Runs a node in the foreground until it is stopped (Ctrl-C or SIGTERM).",
         footer = {
             "",
-            "One node of its own, with its data in ./data:",
+            "Run a standalone node with its data in ./data:",
             "  node-agent run",
-            "Three on one machine in plain text, each with its own directory and addresses:",
+            "Run three plaintext nodes on one machine, each with its own directory and addresses:",
             "  node-agent run --name n1 --data-dir d1 --listen-client 127.0.0.11:2379 \\",
             "    --initial-cluster n1=127.0.0.11:2380,n2=127.0.0.12:2380,n3=127.0.0.13:2380",
-            "What init or join have made:",
+            "Run a node that init or join has set up:",
             "  node-agent run --data-dir /var/lib/node-agent"
         })
 final class RunCommand extends AgentCommand {
@@ -28,14 +28,13 @@ final class RunCommand extends AgentCommand {
             defaultValue = "",
             paramLabel = "NAME=HOST:PORT,…",
             description =
-                    "The members of a new cluster with their peer addresses, the same on each of them; none means a"
-                            + " node of its own.")
+                    "The members of a new cluster with their peer addresses; use the same value on all nodes." + " Omit it for a standalone node.")
     String initialCluster = "";
 
     @Option(
             names = "--initial-cluster-token",
             defaultValue = NodeRun.INITIAL_CLUSTER_TOKEN,
-            description = "Tells apart clusters made of the same names and addresses (default: ${DEFAULT-VALUE}).")
+            description = "Distinguishes clusters that have the same member names and addresses (default: ${DEFAULT-VALUE}).")
     String initialClusterToken = "";
 
     /** Returns false: lost output must not turn a clean stop into a failure, which a supervisor would restart. */

@@ -24,27 +24,27 @@ final class ServiceCommands {
 
     @Command(
             name = "install",
-            description = "Makes the node a service that starts with the host, under systemd or OpenRC.")
+            description = "Installs the node as a systemd or OpenRC service that starts at boot.")
     static final class Install extends AgentCommand {
-        @Option(names = "--dry-run", description = "Show the service file and what would be done; do nothing.")
+        @Option(names = "--dry-run", description = "Show the service file and the commands that would be run; change nothing.")
         boolean dryRun;
 
         @Option(
                 names = "--init-system",
                 paramLabel = "KIND",
-                description = "systemd or openrc (default: what runs this host).")
+                description = "The init system: systemd or openrc (default: detected from this host).")
         @Nullable InitSystem initSystem;
 
         @Option(
                 names = "--user",
                 paramLabel = "NAME",
-                description = "The account it runs under (default: the data directory's owner, else node-agent).")
+                description = "The user that the service runs as (default: the data directory's owner, otherwise node-agent).")
         @Nullable String user;
 
         @Option(
                 names = "--program",
                 paramLabel = "FILE",
-                description = "What it starts, such as a link to the newest version (default: this program).")
+                description = "The executable that the service starts, such as a symlink to the newest version" + " (default: this executable).")
         @Nullable Path program;
 
         @Override
@@ -56,8 +56,7 @@ final class ServiceCommands {
                         ExitCode.USAGE,
                         "NO_INIT_SYSTEM",
                         "This host runs neither systemd nor OpenRC.",
-                        "Have your supervisor run: node-agent run --data-dir " + folder.root()
-                                + "; or see the files: node-agent install --dry-run --init-system systemd");
+                        "Configure your process supervisor to run: node-agent run --data-dir " + folder.root() + "; or preview the service file: node-agent install --dry-run --init-system systemd");
             }
             ServiceProgram own = ServiceProgram.ofThisProcess();
             ServiceProgram started = program == null ? own : own.named(program);
@@ -65,8 +64,7 @@ final class ServiceCommands {
                     ? ServiceFile.systemd(folder, started, account(folder))
                     : ServiceFile.openRc(folder, started, account(folder));
             started.passing(folder)
-                    .ifPresent(path -> err().println("Note: " + path + " is gone once the host has started again; "
-                            + "the service needs it in a directory that lasts."));
+                    .ifPresent(path -> err().println("Note: " + path + " will not survive a reboot, but the service needs it. Move it to a persistent directory."));
             if (!dryRun) {
                 install(file);
             }
@@ -80,8 +78,7 @@ final class ServiceCommands {
                 file.enable().forEach(command -> out().println("# then: " + String.join(" ", command)));
                 return ExitCode.OK;
             }
-            out().println("installed " + file.path() + "; it starts with the host. Start it now: node-agent start"
-                    + (global.dataDirectory == null ? "" : " --data-dir " + folder.root()));
+            out().println("installed " + file.path() + "; the service starts at boot. Start it now: node-agent start" + (global.dataDirectory == null ? "" : " --data-dir " + folder.root()));
             return ExitCode.OK;
         }
 
@@ -97,15 +94,15 @@ final class ServiceCommands {
 
         private void install(ServiceFile file) throws Exception {
             if (!System.getProperty("user.name").equals("root")) {
-                throw new Refusal(ExitCode.USAGE, "To install a service takes root. See what it would be: --dry-run");
+                throw new Refusal(ExitCode.USAGE, "Installing a service requires root. To preview the service file, add --dry-run.");
             }
             requireAccount(account(folder()));
             if (Files.exists(file.path()) && !ServiceFile.isOf(folder(), Files.readString(file.path()))) {
                 throw new Refusal(
                         ExitCode.CONFLICT,
                         "SERVICE",
-                        file.path() + " is the service of another data directory.",
-                        "Remove that file, or give this directory another name.");
+                        file.path() + " already exists and belongs to another data directory.",
+                        "Remove that file, or rename this data directory.");
             }
             Files.writeString(file.path(), file.content());
             if (file.executable()) {
@@ -123,8 +120,8 @@ final class ServiceCommands {
                 throw new Refusal(
                         ExitCode.USAGE,
                         "NO_ACCOUNT",
-                        "There is no account " + account + " for the service to run under.",
-                        "Make it: useradd --system --shell /usr/sbin/nologin " + account + "; or name another: --user");
+                        "Cannot run the service as user " + account + ": the user does not exist.",
+                        "Create the user: useradd --system --shell /usr/sbin/nologin " + account + "; or choose another with --user");
             }
         }
 
@@ -137,9 +134,9 @@ final class ServiceCommands {
         }
     }
 
-    @Command(name = "uninstall", description = "Stops the service and makes the host forget it; the data stays.")
+    @Command(name = "uninstall", description = "Stops and uninstalls the node's service. The data directory is kept.")
     static final class Uninstall extends AgentCommand {
-        @Option(names = "--dry-run", description = "Show what would be done; do nothing.")
+        @Option(names = "--dry-run", description = "Show what would be done, and change nothing.")
         boolean dryRun;
 
         @Override
@@ -168,7 +165,7 @@ final class ServiceCommands {
                 }
             } else {
                 remove(service.get());
-                out().println("uninstalled " + service.get().name() + "; the data stays in " + folder().root());
+                out().println("uninstalled " + service.get().name() + "; the data remains in " + folder().root());
             }
             return ExitCode.OK;
         }

@@ -23,7 +23,7 @@ record SettingsSource(@Nullable Path config, Map<Key, String> given) {
      */
     Configuration load(DataFolder folder, @Nullable PrintWriter warnings) {
         if (config != null && warnings != null && Files.notExists(config)) {
-            warnings.println("WARNING: there is no file " + config + "; the defaults are used");
+            warnings.println("WARNING: configuration file " + config + " does not exist; using the defaults");
             warnings.flush();
         }
         return Configuration.load(given, System.getenv(), config == null ? folder.config() : config);

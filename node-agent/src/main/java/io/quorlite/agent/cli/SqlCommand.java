@@ -26,10 +26,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "sql",
         description = {
-            "Runs SQL, typed at its prompt, from a pipe, or given with -c. '.help' lists what else it understands.",
-            "On a database of the cluster, from whichever node; --create makes one that is not there.",
-            "With --kv: over the keys that clients stored, as tables 'kv' and 'history'. They are a copy, made when a"
-                    + " statement asks for them: nothing that is typed here changes the store, or keeps it from its work."
+            "Runs SQL statements from an interactive prompt, a pipe, or -c. '.help' lists the shell's" + " commands.",
+            "With DATABASE: opens one of the cluster's SQL databases, from any node. --create creates" + " it if it does not exist.",
+            "With --kv: queries the key space as the tables 'kv' and 'history'. The tables are a" + " local copy, made on first use, so statements neither change nor block the store."
         },
         subcommands = {
             DatabaseCommands.ListAll.class,
@@ -44,10 +43,10 @@ final class SqlCommand extends AgentCommand {
     @Option(
             names = "--database",
             paramLabel = "NAME",
-            description = "The database, also one with the name of a command below: list, import, export, drop.")
+            description = "The database to open. Use this option if its name is also a sub-command: list, import," + " export or drop.")
     @Nullable String database;
 
-    @Option(names = "--create", description = "Make the database where it is not there.")
+    @Option(names = "--create", description = "Create the database if it does not exist.")
     boolean create;
 
     @Option(names = "--kv", description = "Open the key space.")
@@ -56,39 +55,39 @@ final class SqlCommand extends AgentCommand {
     @Option(
             names = {"-c", "--command"},
             paramLabel = "SQL",
-            description = "Run these statements, and end.")
+            description = "Run these statements and exit.")
     @Nullable String command;
 
-    @Option(names = "--mode", paramLabel = "MODE", description = "table, csv, json or line (default: table).")
+    @Option(names = "--mode", paramLabel = "MODE", description = "The output mode: table, csv, json or line (default: table).")
     @Nullable Mode mode;
 
-    @Option(names = "--prefix", paramLabel = "PREFIX", description = "Copy only keys that begin so.")
+    @Option(names = "--prefix", paramLabel = "PREFIX", description = "With --kv: load only keys with this prefix.")
     String prefix = "";
 
-    @Option(names = "--revision", paramLabel = "N", description = "Show the keys as they were then (default: now).")
+    @Option(names = "--revision", paramLabel = "N", description = "With --kv: read the keys at this revision (default: the current revision).")
     long revision;
 
     @Option(
             names = "--backup",
             paramLabel = "FILE",
-            description = "Read a backup, or a snapshot of etcd, rather than a node.")
+            description = "With --kv: read a backup or an etcd snapshot instead of a running node.")
     @Nullable Path backup;
 
     @Option(
             names = "--stopped",
-            description = "Read the directory of a node that does not run. It cannot start until that is copied.")
+            description = "With --kv: read the data directory of a stopped node. The node cannot start while its" + " data is being copied.")
     boolean stopped;
 
     @Option(
             names = "--passphrase-file",
             paramLabel = "FILE",
-            description = "Of an encrypted one: what has its passphrase in the first line.")
+            description = "Decrypt the backup with the passphrase in the first line of this file.")
     @Nullable Path passphraseFile;
 
     @Override
     ExitCode execute() throws Exception {
         if (revision < 0) {
-            throw new Refusal(ExitCode.USAGE, "--revision takes the number of one, not " + revision);
+            throw new Refusal(ExitCode.USAGE, "--revision: must not be negative, but is " + revision);
         }
         try (Database database = database()) {
             Shell shell = new Shell(database, out(), settings(), this::isUnread);
@@ -107,13 +106,13 @@ final class SqlCommand extends AgentCommand {
         String chosen = chosen();
         if (kv == (chosen != null)) {
             throw new Refusal(
-                    ExitCode.USAGE, "NO_DATABASE", "Name a database, or say --kv for the keys.", kv ? "" : known());
+                    ExitCode.USAGE, "NO_DATABASE", "Specify either a database name, or --kv for the key space.", kv ? "" : known());
         }
         if (chosen == null) {
             return KeyTables.open(keys(), revision, new CopyProgress(new ProgressLines(global.output, err())));
         }
         if (backup != null || stopped || revision != 0 || !prefix.isEmpty()) {
-            throw new Refusal(ExitCode.USAGE, "--backup, --stopped, --revision and --prefix belong to --kv");
+            throw new Refusal(ExitCode.USAGE, "--backup, --stopped, --revision and --prefix require --kv");
         }
         return ClusterDatabase.open(this, chosen, create);
     }
@@ -125,7 +124,7 @@ final class SqlCommand extends AgentCommand {
     private @Nullable String chosen() {
         boolean typed = spec.commandLine().getParseResult().hasMatchedOption("--database");
         if (typed && name != null) {
-            throw new Refusal(ExitCode.USAGE, "Name one database: " + name + ", or " + database);
+            throw new Refusal(ExitCode.USAGE, "Specify only one database, not both " + name + " and " + database);
         }
         return name != null || kv && !typed ? name : database;
     }
@@ -144,8 +143,8 @@ final class SqlCommand extends AgentCommand {
         try {
             List<String> names = ClusterDatabase.names(this);
             return names.isEmpty()
-                    ? "There is none yet. To make one: node-agent sql --create NAME" + global.forThisNode()
-                    : "There is: " + String.join(", ", names);
+                    ? "No SQL database exists yet. To create one: node-agent sql --create NAME" + global.forThisNode()
+                    : "Existing databases: " + String.join(", ", names);
         } catch (Refusal e) {
             return ""; // the node is unreachable
         }
@@ -154,7 +153,7 @@ final class SqlCommand extends AgentCommand {
     private KeySource keys() throws IOException {
         if (backup != null) {
             if (stopped) {
-                throw new Refusal(ExitCode.USAGE, "--backup and --stopped: there is one place to read from");
+                throw new Refusal(ExitCode.USAGE, "--backup and --stopped cannot be used together");
             }
             return KeysSource.ofBackup(backup, passphraseFile, prefix);
         }
@@ -162,8 +161,7 @@ final class SqlCommand extends AgentCommand {
     }
 
     private void converse(Shell shell) throws IOException {
-        out().println((kv ? "The keys are in the tables kv and history. " : "")
-                + "'.help' lists commands, Ctrl-D ends this.");
+        out().println((kv ? "The keys are in the tables kv and history. " : "") + "'.help' lists commands, Ctrl-D exits.");
         out().flush();
         String chosen = chosen();
         String shown = chosen == null ? "kv" : chosen;
@@ -187,7 +185,7 @@ final class SqlCommand extends AgentCommand {
                     case QUIET -> Mode.CSV;
                     case YAML ->
                         throw new Refusal(
-                                ExitCode.USAGE, "sql writes no YAML; it has --mode table, csv, json and line");
+                                ExitCode.USAGE, "sql does not support YAML output; use --mode table, csv, json or line");
                     default -> Mode.TABLE;
                 };
         boolean headers = global.output != OutputForm.QUIET;

@@ -16,8 +16,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "status",
         description =
-                "Shows how the cluster stands; exits with 12 where it works but not all of it, with 4 where it does"
-                        + " not.")
+                "Shows the cluster's status. Exits with 12 if the cluster is degraded, and with 4 if it" + " has no leader.")
 final class StatusCommand extends AgentCommand {
     private static final Duration CALL = Duration.ofSeconds(10);
     private static final long WAIT_LOOK_MILLIS = 100;
@@ -36,10 +35,10 @@ final class StatusCommand extends AgentCommand {
     @Option(
             names = "--wait",
             paramLabel = "LEVEL",
-            description = "Wait until the node serves (ready), or until the cluster tolerates a failure (ha).")
+            description = "Wait until the node serves requests (ready), or until the cluster tolerates a failure (ha).")
     @Nullable Wait wait;
 
-    @Option(names = "--watch", description = "Show it again every two seconds until interrupted, or until --timeout.")
+    @Option(names = "--watch", description = "Refresh the status every two seconds until interrupted, or until --timeout.")
     boolean watch;
 
     @Override
@@ -101,7 +100,7 @@ final class StatusCommand extends AgentCommand {
                         : isHighlyAvailable(client.get("/v1/status", ClusterStatus.class, CALL))) {
                     return;
                 }
-                last = level == Wait.READY ? "the node does not serve yet" : "the cluster is not highly available yet";
+                last = level == Wait.READY ? "the node is not serving requests yet" : "the cluster is not highly available yet";
             } catch (Refusal e) {
                 last = String.valueOf(e.getMessage());
             }
@@ -110,8 +109,7 @@ final class StatusCommand extends AgentCommand {
         throw new Refusal(
                 ExitCode.TIMEOUT,
                 "TIMEOUT",
-                "Not " + level.name().toLowerCase(java.util.Locale.ROOT) + " within " + limit.toSeconds() + " s: "
-                        + last,
+                "Timed out waiting for '" + level.name().toLowerCase(java.util.Locale.ROOT) + "' after " + limit.toSeconds() + " s: " + last,
                 "");
     }
 

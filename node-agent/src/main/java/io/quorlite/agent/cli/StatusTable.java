@@ -87,8 +87,7 @@ final class StatusTable {
             return "1 node, tolerates 0 failures";
         }
         if (quorum.healthy() < voters) {
-            return quorum.healthy() + " of " + voters + " voters" + (quorum.healthy() == 1 ? " answers" : " answer")
-                    + ", tolerates 0 failures";
+            return quorum.healthy() + " of " + voters + " voters" + (quorum.healthy() == 1 ? " responds" : " respond") + ", tolerates 0 failures";
         }
         if (voters > 2
                 && !status.hasNoLeader()
@@ -190,14 +189,14 @@ final class StatusTable {
         }
         if (room != null) {
             table.row(
-                    databases.size() + " in all",
+                    databases.size() + " total",
                     Sizes.words(room.usedBytes()) + " of " + Sizes.words(room.quotaBytes()),
                     "",
                     "");
         } else if (!all) {
             long bytes =
                     databases.stream().mapToLong(DatabaseSummary::sizeBytes).sum();
-            table.row(databases.size() + " in all", Sizes.words(bytes), "", "");
+            table.row(databases.size() + " total", Sizes.words(bytes), "", "");
         }
         return "\n" + table;
     }

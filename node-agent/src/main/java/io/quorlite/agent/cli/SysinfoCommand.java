@@ -15,12 +15,12 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "sysinfo",
-        description = "Checks whether this host is fit for a node; exits with 12 on warnings, with 13 where it is not.")
+        description = "Checks whether this host is suitable for a node. Exits with 12 on warnings, and with 13" + " if a check fails.")
 final class SysinfoCommand extends AgentCommand {
     @Mixin
     final ConfigOptions options = new ConfigOptions();
 
-    @Option(names = "--force", description = "Only warn of file systems that are not fit for data.")
+    @Option(names = "--force", description = "Report an unsuitable file system as a warning instead of a failure.")
     boolean force;
 
     @Override

@@ -25,25 +25,25 @@ final class TokenCommands {
 
     private TokenCommands() {}
 
-    @Command(name = "add-node", description = "Makes a token and prints the command to run on the new node.")
+    @Command(name = "add-node", description = "Creates a join token and prints the command to run on the new node.")
     static final class AddNode extends AgentCommand {
-        @Option(names = "--ttl", paramLabel = "TIME", description = "How long it is good for (default: 1h).")
+        @Option(names = "--ttl", paramLabel = "TIME", description = "How long the token is valid (default: 1h).")
         @Nullable String ttl;
 
-        @Option(names = "--uses", paramLabel = "N", description = "How many nodes may join with it (default: 1).")
+        @Option(names = "--uses", paramLabel = "N", description = "The number of nodes that may join with the token (default: 1).")
         @Nullable Integer uses;
 
         @Option(
                 names = "--role",
                 defaultValue = "auto",
                 paramLabel = "ROLE",
-                description = "What the node is to be: auto, voter, standby or spare (default: ${DEFAULT-VALUE}).")
+                description = "The new node's role: auto, voter, standby or spare (default: ${DEFAULT-VALUE}).")
         String role = "auto";
 
-        @Option(names = "--name", paramLabel = "NAME", description = "The only name that may be joined with it.")
+        @Option(names = "--name", paramLabel = "NAME", description = "Restrict the token to a node with this name.")
         @Nullable String name;
 
-        @Option(names = "--description", paramLabel = "TEXT", description = "What it is for, as token list shows it.")
+        @Option(names = "--description", paramLabel = "TEXT", description = "A description of the token, shown by 'token list'.")
         @Nullable String description;
 
         @Override
@@ -80,15 +80,14 @@ final class TokenCommands {
                     + token.id());
             if (token.endpoints().stream()
                     .allMatch(endpoint -> endpoint.startsWith("127.") || endpoint.startsWith("[::1]"))) {
-                out().println("They are loopback addresses: the new node is to be on this host, with a --data-dir"
-                        + " and an --advertise address of its own, such as 127.0.0.12.");
+                out().println("These are loopback addresses, so the new node must run on this host, with its own" + " --data-dir and its own --advertise address, such as 127.0.0.12.");
             }
         }
     }
 
     @Command(
             name = "token",
-            description = "Shows and revokes tokens.",
+            description = "Lists, inspects and revokes join tokens.",
             subcommands = {ListTokens.class, Inspect.class, Revoke.class})
     static final class Token extends GroupCommand {}
 
@@ -108,7 +107,7 @@ final class TokenCommands {
 
     record ShownTokens(List<Shown> tokens) {}
 
-    @Command(name = "list", description = "Lists the tokens, without their secrets.")
+    @Command(name = "list", description = "Lists the join tokens, without their secrets.")
     static final class ListTokens extends AgentCommand {
         @Override
         ExitCode execute() {
@@ -137,9 +136,9 @@ final class TokenCommands {
         }
     }
 
-    @Command(name = "inspect", description = "Shows what a token says, without asking anybody and without its secret.")
+    @Command(name = "inspect", description = "Decodes a join token without contacting the cluster. The secret is not shown.")
     static final class Inspect extends AgentCommand {
-        @Parameters(index = "0", paramLabel = "TOKEN", description = "The token.")
+        @Parameters(index = "0", paramLabel = "TOKEN", description = "The join token.")
         String text = "";
 
         @Override
@@ -167,9 +166,9 @@ final class TokenCommands {
         }
     }
 
-    @Command(name = "revoke", description = "Lets nobody in with a token any more; whoever joined with it stays.")
+    @Command(name = "revoke", description = "Revokes a join token. Nodes that have already joined with it remain members.")
     static final class Revoke extends AgentCommand {
-        @Parameters(index = "0", paramLabel = "ID", description = "Its id, such as k3x9q2.")
+        @Parameters(index = "0", paramLabel = "ID", description = "The token's ID, such as k3x9q2.")
         String id = "";
 
         @Override

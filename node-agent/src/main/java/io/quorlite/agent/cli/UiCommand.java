@@ -14,11 +14,10 @@ import picocli.CommandLine.Option;
 @Command(
         name = "ui",
         description =
-                "Shows the cluster in a browser: prints the address of a page on a loopback port of this host, and serves it until"
-                        + " Ctrl-C.",
+                "Serves the cluster's status page on a loopback port and prints its URL. Runs until Ctrl-C.",
         footer = {
             "",
-            "From another host, with a port of your choice:",
+            "To open the page from another host, forward a port of your choice:",
             "  ssh -t -L 8090:127.0.0.1:8090 HOST node-agent ui --port 8090"
         })
 final class UiCommand extends AgentCommand {
@@ -28,7 +27,7 @@ final class UiCommand extends AgentCommand {
             names = "--port",
             defaultValue = "0",
             paramLabel = "PORT",
-            description = "The loopback port (default: one that is free).")
+            description = "The loopback port (default: any free port).")
     int port;
 
     @Override
@@ -41,7 +40,7 @@ final class UiCommand extends AgentCommand {
             } else if (global.output == OutputForm.QUIET) {
                 out().println(page.address());
             } else {
-                out().println("The page of " + name + ", until Ctrl-C: " + page.address());
+                out().println("Serving the status page of " + name + " until Ctrl-C: " + page.address());
             }
             out().flush();
             TimeUnit.NANOSECONDS.sleep(timeout(Duration.ofDays(36_500)).toNanos());

@@ -22,9 +22,8 @@ import picocli.CommandLine.Command;
 @Command(
         name = "check",
         description = {
-            "Says what an upgrade of this host's node to this program would mean, and what hinders it; changes nothing.",
-            "Exits with 10 where the versions do not go together, with 13 where something else must be mended first, with 12 on"
-                    + " warnings."
+            "Checks whether the local node can be upgraded to this binary's version, and reports the" + " effects and any blockers. Changes nothing.",
+            "Exits with 10 if the versions are incompatible, with 13 if another problem must be fixed" + " first, and with 12 on warnings."
         })
 final class UpgradeCheckCommand extends AgentCommand {
     private static final Duration CALL = Duration.ofSeconds(15);

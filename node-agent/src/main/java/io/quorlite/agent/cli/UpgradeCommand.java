@@ -12,6 +12,7 @@ import io.quorlite.agent.http.Json;
 import io.quorlite.agent.node.NodeSettings;
 import io.quorlite.agent.refusal.ExitCode;
 import io.quorlite.agent.refusal.Refusal;
+import io.quorlite.agent.refusal.Suggestion;
 import io.quorlite.agent.upgrade.Change;
 import io.quorlite.agent.upgrade.ChangeFile;
 import io.quorlite.agent.upgrade.NodeUpgrade;
@@ -31,9 +32,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "upgrade",
         description = {
-            "Brings the cluster to this program's version, node by node, while it serves. Without a sub-command: where that"
-                    + " stands, and what to type next.",
-            "On each node, with the new version's program: 'upgrade run'. Then once: 'upgrade finalize'."
+            "Performs a rolling upgrade of the cluster to this binary's version, without downtime." + " Without a sub-command, shows the upgrade status and the next step.",
+            "Run 'upgrade run' on each node with the new binary, then run 'upgrade finalize' once."
         },
         subcommands = {
             UpgradeCheckCommand.class,
@@ -51,11 +51,8 @@ final class UpgradeCommand extends AgentCommand {
             throw new Refusal(
                     ExitCode.DEGRADED,
                     "INTERRUPTED",
-                    "The program of this node was being changed from version "
-                            + change.get().from().version() + " to "
-                            + change.get().to().version()
-                            + ", and that was interrupted, or is still going on.",
-                    "Go on: node-agent upgrade run; or back: node-agent upgrade rollback");
+                    "This node's switch from version " + change.get().from().version() + " to " + change.get().to().version() + " was interrupted or is still in progress.",
+                    "To resume: node-agent upgrade run; to roll back: node-agent upgrade rollback");
         }
         show(this, Connection.open(this).get("/v1/status", ClusterStatus.class, timeout(CALL)), change.orElse(null));
         return ExitCode.OK;
@@ -85,7 +82,7 @@ final class UpgradeCommand extends AgentCommand {
         }
         command.out().print(versions(status));
         if (failure != null) {
-            command.out().println("The last attempt here was taken back: " + failure.message());
+            command.out().println("The last upgrade attempt on this node was rolled back: " + failure.message());
         }
         command.out().println(next(standing, global));
     }
@@ -93,7 +90,14 @@ final class UpgradeCommand extends AgentCommand {
     private static String next(Standing standing, GlobalOptions global) {
         return standing.next().isEmpty()
                 ? standing.text()
-                : NodeNamed.in(standing.text() + " node-agent " + standing.next(), global, false);
+                : NodeNamed.in(standing.text() + " " + suggestion(standing), global, false);
+    }
+
+    /** Returns the next command. {@code upgrade run} is meant for the nodes that are not upgraded yet. */
+    private static String suggestion(Standing standing) {
+        return standing.next().equals("upgrade run")
+                ? Suggestion.on("those nodes", standing.next())
+                : "node-agent " + standing.next();
     }
 
     private static TextTable versions(ClusterStatus status) {
@@ -118,8 +122,7 @@ final class UpgradeCommand extends AgentCommand {
         @Option(
                 names = "--start-timeout",
                 paramLabel = "TIME",
-                description = "How long a program may take until the node serves; then the other one is started again"
-                        + " (default: 5m). --timeout says how long to wait for the other nodes (default: 30m).")
+                description = "How long the restarted node may take to serve requests before the previous binary is" + " started again (default: 5m). --timeout sets how long to wait for the other nodes" + " (default: 30m).")
         @Nullable String startTimeout;
 
         abstract NodeUpgrade.Done change(NodeUpgrade node) throws Exception;
@@ -159,7 +162,7 @@ final class UpgradeCommand extends AgentCommand {
                     out().println(next(standing, global));
                 }
             } catch (Refusal refusal) {
-                out().println("How the others stand: node-agent upgrade");
+                out().println("To see the other nodes' versions: node-agent upgrade");
             }
         }
     }
@@ -168,7 +171,7 @@ final class UpgradeCommand extends AgentCommand {
         if (command.global.endpoint != null) {
             throw new Refusal(
                     ExitCode.USAGE,
-                    "--endpoint: a node is upgraded on its own host, by the program that it is to have");
+                    "--endpoint cannot be used here: run this command on the node's own host, with the binary" + " that the node should run");
         }
         DataFolder folder = command.folder();
         folder.requireAccess();
@@ -178,9 +181,8 @@ final class UpgradeCommand extends AgentCommand {
     @Command(
             name = "run",
             description = {
-                "Has the node of this host run this program. To be typed on each host, by the program that is to be run, also on"
-                        + " all at once: each waits for its turn, and whoever leads goes last.",
-                "Where this program does not come to serve, the one before does again."
+                "Upgrades the local node to this binary. Run it on each host with the new binary. It can" + " run on all hosts at once: the nodes restart one at a time, the leader last.",
+                "If the node does not become ready with this binary, the previous binary is started again."
             })
     static final class Run extends Changing {
         @Override
@@ -196,8 +198,7 @@ final class UpgradeCommand extends AgentCommand {
     @Command(
             name = "rollback",
             description =
-                    "Has the node of this host run the program from before the upgrade again, with the data as it is now."
-                            + " Until 'upgrade finalize'.")
+                    "Rolls the local node back to the binary from before the upgrade, keeping the current" + " data. Possible only before 'upgrade finalize'.")
     static final class Rollback extends Changing {
         @Override
         NodeUpgrade.Done change(NodeUpgrade node) throws Exception {
@@ -208,8 +209,7 @@ final class UpgradeCommand extends AgentCommand {
     @Command(
             name = "finalize",
             description =
-                    "Has the cluster use what is new in this version, once all nodes run it. There is no way back then."
-                            + " Typed once, on any node.")
+                    "Enables the new version's features after all nodes have been upgraded. The upgrade" + " cannot be rolled back afterwards. Run it once, on any node.")
     static final class Finalize extends AgentCommand {
         private static final Duration LIMIT = Duration.ofSeconds(60);
 
@@ -222,19 +222,18 @@ final class UpgradeCommand extends AgentCommand {
                 throw new Refusal(
                         ExitCode.VERSION_SKEW,
                         "NOT_ALL_UPGRADED",
-                        "Nothing was changed. " + standing.text() + " node-agent upgrade run",
+                        "Nothing was changed. " + standing.text() + " " + suggestion(standing),
                         "");
             }
             if (standing.state() == Standing.State.TO_FINALIZE) {
-                Confirmation.ask(this, "No node can go back to the version before after this. Finalize the upgrade?");
+                Confirmation.ask(this, "After this, no node can roll back to the previous version. Finalize the upgrade?");
             }
             String reply = client.call("POST", UpgradeRoute.PATH, null, timeout(LIMIT));
             UpgradeRoute.Finalized done = Json.read(reply, UpgradeRoute.Finalized.class);
             if (global.output.isMachine()) {
                 Output.reply(out(), global.output, "UpgradeEnd", reply);
             } else if (global.output != OutputForm.QUIET) {
-                out().println("The cluster is " + (done.changed() ? "" : "already ") + "of version "
-                        + done.clusterVersion() + (done.changed() ? " now, and can use all that is new in it." : "."));
+                out().println("The cluster version is " + (done.changed() ? "now " : "already ") + done.clusterVersion() + (done.changed() ? ", and its new features are enabled." : "."));
             }
             return ExitCode.OK;
         }

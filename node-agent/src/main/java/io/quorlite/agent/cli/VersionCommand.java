@@ -5,7 +5,7 @@ import io.quorlite.agent.refusal.ExitCode;
 import java.util.Map;
 import picocli.CommandLine.Command;
 
-@Command(name = "version", description = "Shows this program's version and the etcd version it answers as.")
+@Command(name = "version", description = "Shows this binary's version and the etcd version that it reports to clients.")
 final class VersionCommand extends AgentCommand {
     @Override
     ExitCode execute() {

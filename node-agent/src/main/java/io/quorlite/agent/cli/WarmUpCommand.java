@@ -20,36 +20,36 @@ import picocli.CommandLine.Option;
 @Command(
         name = "warm-up",
         hidden = true,
-        description = "Runs nodes for a moment, for the JVM to remember their classes.")
+        description = "Performs a short training run for the JVM's CDS archive or AOT cache.")
 final class WarmUpCommand extends AgentCommand {
     @Option(
             names = "--rehearse",
             paramLabel = "DIRECTORY",
-            description = "Has nodes and commands live for a moment, with their data in this directory.")
+            description = "Run nodes and commands briefly in this JVM, with their data in this directory.")
     @Nullable Path rehearse;
 
     @Option(
             names = "--commands",
             paramLabel = "DIRECTORY",
-            description = "Has commands alone live here, and nodes in processes of their own, with their data there.")
+            description = "Run only commands in this JVM, and nodes in separate processes, with their data in this" + " directory.")
     @Nullable Path commands;
 
     @Option(
             names = "--nodes",
             paramLabel = "DIRECTORY",
-            description = "Has nodes alone live here, and commands in processes of their own.")
+            description = "Run only nodes in this JVM, and commands in separate processes, with their data in this" + " directory.")
     @Nullable Path nodes;
 
-    @Option(names = "--calls", paramLabel = "PORT", description = "Makes one call of each kind to a node on this host.")
+    @Option(names = "--calls", paramLabel = "PORT", description = "Send one request of each kind to the local node on this port.")
     int calls;
 
-    @Option(names = "--rounds", description = "With --nodes or --calls: ordinary calls, so many times each.")
+    @Option(names = "--rounds", description = "With --nodes or --calls: the number of times to repeat each typical request.")
     int rounds;
 
-    @Option(names = "--pki", paramLabel = "DIRECTORY", description = "The certificates for such calls.")
+    @Option(names = "--pki", paramLabel = "DIRECTORY", description = "The directory with the certificates for --calls.")
     @Nullable Path pki;
 
-    @Option(names = "--sqlite-library", paramLabel = "DIRECTORY", description = "Where to put SQLite's native library.")
+    @Option(names = "--sqlite-library", paramLabel = "DIRECTORY", description = "The directory into which to extract SQLite's native library.")
     @Nullable Path sqliteLibrary;
 
     @Override
@@ -77,7 +77,7 @@ final class WarmUpCommand extends AgentCommand {
         String resource = LibraryLoaderUtil.getNativeLibResourcePath() + "/" + name;
         try (InputStream library = LibraryLoaderUtil.class.getResourceAsStream(resource)) {
             if (library == null) {
-                throw new IOException("the SQLite driver has no " + resource);
+                throw new IOException("the SQLite driver does not contain the native library " + resource);
             }
             Path part = directory.resolve(name + ".part");
             Files.copy(library, part, StandardCopyOption.REPLACE_EXISTING);

@@ -18,9 +18,7 @@ public final class Addresses {
         if (bare.startsWith("https://")) {
             throw new Refusal(
                     ExitCode.USAGE,
-                    option + " " + text
-                            + ": a node that was not initialised serves plain text on loopback addresses only; write http://, or"
-                            + " make it a secured one: node-agent init");
+                    option + " " + text + ": https:// is not supported here. A node that was not initialised serves only plaintext," + " on loopback addresses; use http://, or set up TLS with: node-agent init");
         }
         try {
             return PeerAddress.parse(bare.endsWith("/") ? bare.substring(0, bare.length() - 1) : bare);
@@ -39,14 +37,11 @@ public final class Addresses {
                 if (!resolved.isLoopbackAddress()) {
                     throw new Refusal(
                             ExitCode.REFUSED_UNSAFE,
-                            "Refused: " + option + " " + address
-                                    + " is not a loopback address, and without TLS everybody on that"
-                                    + " network could read and change the data. Use a loopback address such as 127.0.0.1:"
-                                    + address.port() + ".");
+                            "Refused: " + option + " " + address + " is not a loopback address, and without TLS anyone on that network could read and change" + " the data. Use a loopback address such as 127.0.0.1:" + address.port() + ".");
                 }
             }
         } catch (UnknownHostException e) {
-            throw new Refusal(ExitCode.USAGE, option + ": no address is known for '" + address.host() + "'");
+            throw new Refusal(ExitCode.USAGE, option + ": cannot resolve host '" + address.host() + "'");
         }
     }
 
@@ -67,8 +62,7 @@ public final class Addresses {
                 if (other.name().equals(peer.name()) || other.address().equals(peer.address())) {
                     throw new Refusal(
                             ExitCode.USAGE,
-                            "--initial-cluster: '" + item + "' and '" + other.name() + "=" + other.address()
-                                    + "' are the same member or the same address");
+                            "--initial-cluster: '" + item + "' and '" + other.name() + "=" + other.address() + "' have the same name or the same address; both must be unique");
                 }
             }
             peers.add(peer);

@@ -68,7 +68,7 @@ public final class ConfigFiles {
         if (document instanceof Map<?, ?> map) {
             flatten(file, "", map, values);
         } else if (document != null) {
-            throw new Refusal(ExitCode.USAGE, file + " must be keys and values, such as 'name: n1'");
+            throw new Refusal(ExitCode.USAGE, file + " must be a YAML mapping of keys to values, such as 'name: n1'");
         }
         return values;
     }

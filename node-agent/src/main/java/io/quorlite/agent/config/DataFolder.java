@@ -91,9 +91,8 @@ public record DataFolder(Path root) {
             throw new Refusal(
                     ExitCode.CONFLICT,
                     "ETCD_DATA",
-                    root + " is a data directory of etcd, which Quorlite cannot open: the node would start empty.",
-                    "While etcd runs: etcdctl snapshot save FILE. Then: node-agent restore FILE, with a new --data-dir."
-                            + " See docs/migration.md for other ways.");
+                    root + " is an etcd data directory, which Quorlite cannot open: the node would start empty.",
+                    "While etcd is running: etcdctl snapshot save FILE. Then: node-agent restore FILE" + " --data-dir NEW_DIR. See docs/migration.md for other ways to migrate.");
         }
     }
 
@@ -163,15 +162,15 @@ public record DataFolder(Path root) {
     public static Refusal noAccess(Path path) {
         String owner;
         try {
-            owner = " belongs to " + Files.getOwner(path) + ", and";
+            owner = " belongs to " + Files.getOwner(path) + ", but";
         } catch (IOException e) {
-            owner = " is another user's:";
+            owner = " belongs to another user;";
         }
         return new Refusal(
                 ExitCode.UNREACHABLE,
                 "PERMISSION_DENIED",
                 "Permission denied: " + path + owner + " this command runs as " + System.getProperty("user.name") + ".",
-                "Run it as the user whose node it is, or as root.");
+                "Run the command as the node's owner or as root.");
     }
 
     /** Returns whether {@code init} or {@code join} has written a configuration file. */
@@ -207,8 +206,7 @@ public record DataFolder(Path root) {
         if (brief.toString().getBytes(StandardCharsets.UTF_8).length > SOCKET_PATH_BYTES_MAX) {
             throw new Refusal(
                     ExitCode.USAGE,
-                    "the path of the socket is too long, and so is " + brief + ": a Unix socket's has at most "
-                            + SOCKET_PATH_BYTES_MAX + " bytes. Use a shorter --data-dir.");
+                    "the Unix socket path exceeds the limit of " + SOCKET_PATH_BYTES_MAX + " bytes, and so does the fallback path " + brief + ". Use a shorter --data-dir.");
         }
         return brief;
     }
@@ -229,7 +227,7 @@ public record DataFolder(Path root) {
                     MessageDigest.getInstance("SHA-256").digest(root.toString().getBytes(StandardCharsets.UTF_8));
             return HexFormat.of().formatHex(digest, 0, 8);
         } catch (NoSuchAlgorithmException e) {
-            throw new AssertionError("every JDK has SHA-256", e);
+            throw new AssertionError("SHA-256 is unavailable, although every JDK must provide it", e);
         }
     }
 }

@@ -7,37 +7,37 @@ import java.util.Optional;
 
 /** Hints for users who pass etcd's settings: the equivalent setting, or why none is needed. */
 public final class EtcdSettings {
-    private static final String CERTIFICATES = "init and join give a node its certificates; see docs/security.md";
-    private static final String GROWING = "a cluster grows by add-node and join";
-    private static final String LOG = "use --log-level and --log-format; in the background a node logs to node.log";
-    private static final String ALWAYS = "it is always so";
+    private static final String CERTIFICATES = "init and join issue a node's certificates; see docs/security.md";
+    private static final String GROWING = "add nodes with add-node and join";
+    private static final String LOG = "use --log-level and --log-format; a background node logs to node.log";
+    private static final String ALWAYS = "this feature is always enabled";
 
     private static final Map<String, String> COUNTERPARTS = Map.ofEntries(
             entry("listen-client-urls", "use --listen-client HOST:PORT"),
-            entry("listen-client-http-urls", "HTTP is served where gRPC is; use --listen-client HOST:PORT"),
+            entry("listen-client-http-urls", "HTTP and gRPC share one port; use --listen-client HOST:PORT"),
             entry("listen-peer-urls", "use --listen-peer HOST:PORT"),
-            entry("listen-metrics-urls", "/metrics is at the client port and at --listen-admin"),
+            entry("listen-metrics-urls", "/metrics is served on the client port and on --listen-admin"),
             entry("advertise-client-urls", "use --advertise HOST"),
             entry("initial-advertise-peer-urls", "use --advertise HOST"),
             entry("initial-cluster-state", GROWING),
-            entry("initial-election-tick-advance", "there is no need: a first election takes --election-timeout"),
-            entry("heartbeat-interval", "there are five heartbeats in an --election-timeout"),
+            entry("initial-election-tick-advance", "it is not needed; the first election takes one --election-timeout"),
+            entry("heartbeat-interval", "the heartbeat interval is one fifth of --election-timeout"),
             entry("snapshot-count", "use --snapshot-entries N"),
             entry("snapshot-catchup-entries", "use --log-tail-entries N"),
             entry("quota-backend-bytes", "use --quota SIZE"),
-            entry("max-snapshots", "what the log keeps follows from --snapshot-entries and --log-tail-entries"),
-            entry("max-wals", "what the log keeps follows from --snapshot-entries and --log-tail-entries"),
-            entry("max-concurrent-streams", "it follows from the heap, NODE_AGENT_HEAP; see docs/limits.md"),
+            entry("max-snapshots", "--snapshot-entries and --log-tail-entries control Raft log retention"),
+            entry("max-wals", "--snapshot-entries and --log-tail-entries control Raft log retention"),
+            entry("max-concurrent-streams", "the limit is derived from the heap size, NODE_AGENT_HEAP; see docs/limits.md"),
             entry("max-learners", "use --standbys N"),
-            entry("wal-dir", "the log lies in the data directory, --data-dir"),
-            entry("unsafe-no-fsync", "there is no such mode: a write is durable when it is acknowledged"),
+            entry("wal-dir", "the Raft log is always stored in the data directory, --data-dir"),
+            entry("unsafe-no-fsync", "fsync cannot be disabled; every acknowledged write is durable"),
             entry("force-new-cluster", "use: node-agent recover force-single"),
             entry("strict-reconfig-check", ALWAYS),
             entry("pre-vote", ALWAYS),
             entry("enable-grpc-gateway", ALWAYS),
-            entry("auth-token-ttl", "it is five minutes without a call; a token of --auth-token jwt has its ttl"),
-            entry("bcrypt-cost", "it is etcd's default, 10"),
-            entry("host-whitelist", "there is no need: web pages are refused, but for those that --cors names"),
+            entry("auth-token-ttl", "a simple token expires after five idle minutes; for JWT, set ttl in --auth-token"),
+            entry("bcrypt-cost", "the cost is fixed at etcd's default, 10"),
+            entry("host-whitelist", "it is not needed; cross-site requests are rejected unless --cors allows their origin"),
             entry("config-file", "use --config FILE"),
             entry("logger", LOG),
             entry("log-outputs", LOG),
@@ -67,6 +67,6 @@ public final class EtcdSettings {
      */
     public static Optional<String> counterpart(String name) {
         String bare = name.split("=", 2)[0].replaceFirst("^-+", "").replaceFirst("^experimental-", "");
-        return Optional.ofNullable(COUNTERPARTS.get(bare)).map(known -> "that is etcd's: " + known);
+        return Optional.ofNullable(COUNTERPARTS.get(bare)).map(known -> "that is an etcd setting; in Quorlite, " + known);
     }
 }

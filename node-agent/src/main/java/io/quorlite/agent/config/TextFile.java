@@ -29,15 +29,15 @@ public final class TextFile {
      */
     public static String read(Path file) throws IOException {
         if (!Files.exists(file) && Files.notExists(file)) {
-            throw new Refusal(ExitCode.USAGE, "there is no file " + file);
+            throw new Refusal(ExitCode.USAGE, "file " + file + " does not exist");
         }
         try {
             if (Files.size(file) > BYTES_MAX) {
-                throw new Refusal(ExitCode.USAGE, file + " is too large: " + Sizes.words(Files.size(file)));
+                throw new Refusal(ExitCode.USAGE, file + " is too large: " + Sizes.words(Files.size(file)) + "; the limit is 1 MiB");
             }
             return decode(file.toString(), Files.readAllBytes(file));
         } catch (NoSuchFileException e) {
-            throw new Refusal(ExitCode.USAGE, "there is no file " + file);
+            throw new Refusal(ExitCode.USAGE, "file " + file + " does not exist");
         }
     }
 
@@ -82,8 +82,7 @@ public final class TextFile {
         return new Refusal(
                 ExitCode.USAGE,
                 "ENCODING",
-                source + ", line " + line + ": what begins with '"
-                        + rest.lines().findFirst().orElse("") + "' is not " + charset.name() + ".",
-                "Save the file as UTF-8, or convert it from what it is, with iconv -f WINDOWS-1252 -t UTF-8 for instance.");
+                source + ", line " + line + ": the text starting at '" + rest.lines().findFirst().orElse("") + "' is not valid " + charset.name() + ".",
+                "Save the file as UTF-8, or convert it, for example with iconv -f WINDOWS-1252 -t UTF-8.");
     }
 }

@@ -54,7 +54,7 @@ final class Aftermath implements AutoCloseable {
             lines.write((line + "\n").getBytes(StandardCharsets.US_ASCII));
             lines.flush();
         } catch (IOException e) {
-            throw new UncheckedIOException("the shell is gone that was to clean up", e);
+            throw new UncheckedIOException("the demo's cleanup process has exited", e);
         }
     }
 

@@ -113,7 +113,7 @@ public final class DemoCluster implements AutoCloseable {
         }
         throw new Refusal(
                 ExitCode.NO_LEADER,
-                "There is no leader after " + LEADER_MAX.toSeconds() + " s. Is this machine very busy?");
+                "No leader was elected within " + LEADER_MAX.toSeconds() + " s. This machine may be overloaded.");
     }
 
     /** Returns the leader according to a running node, or empty during an election. */

@@ -22,7 +22,7 @@ final class FreePorts {
         int port = FIRST + new Random().nextInt((LAST - FIRST) / 2);
         while (free.size() < count) {
             if (port > LAST) {
-                throw new IOException("no " + count + " ports are free between " + FIRST + " and " + LAST);
+                throw new IOException("cannot find " + count + " free ports between " + FIRST + " and " + LAST);
             }
             if (isFree(port)) {
                 free.add(port);

@@ -72,9 +72,9 @@ public final class Diagnosis {
         return cause instanceof AccessDeniedException
                 ? "permission denied: " + message
                 : cause instanceof NoSuchFileException
-                        ? "there is no " + message
+                        ? "no such file or directory: " + message
                         : cause instanceof FileAlreadyExistsException
-                                ? "there is a " + message + " already"
+                                ? message + " already exists"
                                 : cause instanceof DirectoryNotEmptyException ? message + " is not empty" : message;
     }
 
