@@ -1,5 +1,6 @@
 package io.quorlite.agent.cli;
 
+import io.quorlite.agent.refusal.Suggestion;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -8,13 +9,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Adds the user's {@code --data-dir} or {@code --endpoint} to each command that a message suggests, so that the
- * suggestion does not address another node. Does no I/O.
+ * suggestion does not address another node. Commands that {@link Suggestion} marks for another host are left
+ * unchanged. Does no I/O.
  */
 final class NodeNamed {
-    /** Phrases that, earlier in the same sentence, mark a command as meant for another host. */
-    private static final Pattern ELSEWHERE =
-            Pattern.compile("(?i)(on a member|a member runs|\\bthere|on each)\\b[^.\\n]*$");
-
     private static final Pattern COMMAND =
             Pattern.compile("node-agent ((?:token|certs|config|recover|backup|upgrade) [a-z][a-z-]*|[a-z][a-z-]*)");
 
@@ -67,8 +65,7 @@ final class NodeNamed {
             boolean said = rest.find() && rest.group().matches("(?s).*--(data-dir|endpoint) \\S.*");
             boolean local = LOCAL.contains(first);
             boolean known = NodeAgent.isCommand(first) && !OF_NO_NODE.contains(words) && (local || !newcomer);
-            boolean here =
-                    !ELSEWHERE.matcher(text.substring(0, command.start())).find();
+            boolean here = !Suggestion.isForAnotherHost(text, command.start());
             String more = !said && known && here ? options(options, local) : "";
             command.appendReplacement(named, Matcher.quoteReplacement(command.group() + more));
         }
