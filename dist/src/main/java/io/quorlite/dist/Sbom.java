@@ -65,12 +65,12 @@ final class Sbom {
             JsonObject component = element.getAsJsonObject();
             String name = text(component, "name").replace("-jdk18on", "") + "-" + text(component, "version") + ".jar";
             if (!unlisted.remove(name)) {
-                throw new IllegalStateException(name + " is a dependency, and not in " + lib);
+                throw new IllegalStateException(name + " is a dependency but is missing from " + lib);
             }
             setHash(component, lib.resolve(name));
         }
         if (!unlisted.isEmpty()) {
-            throw new IllegalStateException("no dependency, but in " + lib + ": " + unlisted);
+            throw new IllegalStateException("unlisted files in " + lib + ": " + unlisted);
         }
     }
 
@@ -82,7 +82,7 @@ final class Sbom {
             JsonObject pedigree = new JsonObject();
             pedigree.addProperty(
                     "notes",
-                    "packed anew, without signatures, without other systems' native libraries, or with stack maps");
+                    "repackaged to remove signatures or other platforms' native libraries, or to add stack maps");
             component.add("pedigree", pedigree);
         }
         JsonArray hashes = new JsonArray();
@@ -182,14 +182,14 @@ final class Sbom {
                 return component.getAsJsonObject();
             }
         }
-        throw new IllegalStateException("no dependency: " + name);
+        throw new IllegalStateException("unknown dependency: " + name);
     }
 
     private static String property(String pom, String name) {
         Matcher version = Pattern.compile("<" + Pattern.quote(name) + "\\.version>([^<]+)<")
                 .matcher(pom);
         if (!version.find()) {
-            throw new IllegalStateException("no version of " + name);
+            throw new IllegalStateException("cannot find the version of " + name);
         }
         return version.group(1);
     }

@@ -112,11 +112,11 @@ public final class BackupKeeper implements AutoCloseable {
                 }
                 left = look();
             } catch (ExecutionException | TimeoutException | DatastoreException e) {
-                LOG.debug("the cluster cannot be asked about its backups", e);
+                LOG.debug("cannot read the cluster's backup state", e);
             } catch (InterruptedException e) {
                 return;
             } catch (RuntimeException e) {
-                LOG.error("looking after backups failed", e);
+                LOG.error("the backup scheduler failed", e);
                 left = LOOK;
             }
             Duration pause = left.compareTo(LOOK) > 0 ? LOOK : left.compareTo(PAUSE) < 0 ? PAUSE : left;
@@ -208,7 +208,7 @@ public final class BackupKeeper implements AutoCloseable {
         try {
             files.prune(keep, newest);
         } catch (IOException | RuntimeException e) { // the new backup still succeeded
-            LOG.warn("old backups beside {} stay, as they cannot be deleted: {}", newest, Diagnosis.describe(e));
+            LOG.warn("cannot delete old backups in the directory of {}: {}", newest, Diagnosis.describe(e));
         }
     }
 
@@ -260,8 +260,7 @@ public final class BackupKeeper implements AutoCloseable {
         String problem = described.substring(0, Math.min(PROBLEM_CHARS_MAX, described.length()));
         if (!problem.equals(lastProblem)) {
             LOG.warn(
-                    "no backup could be made in {}: {}. It is tried again, less and less often. To have them elsewhere:"
-                            + " node-agent config set backup.directory=DIR",
+                    "scheduled backup to {} failed: {}. It is retried with backoff. To use another directory:" + " node-agent config set backup.directory=DIR",
                     own.directory(),
                     problem);
             lastProblem = problem;
@@ -291,7 +290,7 @@ public final class BackupKeeper implements AutoCloseable {
                 var unused = commit(stored, new BackupState(state.last(), state.failure(), null));
             }
         } catch (ExecutionException | TimeoutException | DatastoreException e) {
-            LOG.debug("the others will see for themselves that this backup was not made", e);
+            LOG.debug("cannot release the claim on the scheduled backup; the claim will time out", e);
         }
     }
 
@@ -307,11 +306,11 @@ public final class BackupKeeper implements AutoCloseable {
                     return;
                 }
             } catch (ExecutionException | TimeoutException | DatastoreException e) {
-                LOG.debug("the cluster cannot be told of a backup yet", e);
+                LOG.debug("cannot record the backup result in the cluster; retrying", e);
                 TimeUnit.SECONDS.sleep(1);
             }
         }
-        LOG.warn("the cluster could not be told what came of a backup");
+        LOG.warn("gave up recording the backup result in the cluster");
     }
 
     private boolean commit(Optional<SystemRecord> stored, BackupState state)

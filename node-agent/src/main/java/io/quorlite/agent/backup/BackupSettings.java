@@ -46,15 +46,15 @@ public record BackupSettings(
         // some YAML parsers read "on" as a string, others as the boolean true
         boolean on = schedule.equals("on") || schedule.equals("true");
         if (!on && !schedule.equals("off") && !schedule.equals("false")) {
-            throw config.wrong(Key.BACKUP_SCHEDULE, "on or off, not '" + config.text(Key.BACKUP_SCHEDULE) + "'");
+            throw config.wrong(Key.BACKUP_SCHEDULE, "must be on or off, not '" + config.text(Key.BACKUP_SCHEDULE) + "'");
         }
         Duration every = config.duration(Key.BACKUP_EVERY);
         if (!isInterval(every)) {
-            throw config.wrong(Key.BACKUP_EVERY, "5s to 366d, not " + config.text(Key.BACKUP_EVERY));
+            throw config.wrong(Key.BACKUP_EVERY, "must be 5s to 366d, not " + config.text(Key.BACKUP_EVERY));
         }
         long keep = config.number(Key.BACKUP_KEEP, 1);
         if (keep > KEEP_MAX) {
-            throw config.wrong(Key.BACKUP_KEEP, "at most " + KEEP_MAX + ", not " + keep);
+            throw config.wrong(Key.BACKUP_KEEP, "must be at most " + KEEP_MAX + ", not " + keep);
         }
         Path root = dataDirectory.toAbsolutePath().normalize();
         String passphraseFile = config.text(Key.BACKUP_PASSPHRASE_FILE, () -> "");

@@ -45,7 +45,7 @@ public final class ScheduledFiles {
      */
     Path next(Instant now, boolean encrypted) throws IOException {
         if (Files.exists(directory) && !Files.isDirectory(directory)) {
-            throw new IOException(directory + " is no directory");
+            throw new IOException(directory + " is not a directory");
         }
         if (!Files.exists(directory)) {
             Files.createDirectories(

@@ -35,9 +35,8 @@ public record ClientFiles(
             throw new Refusal(
                     ExitCode.IDENTITY,
                     "NO_CA",
-                    "The certificate of " + address + " cannot be checked without its CA.",
-                    "Give the file of its CA: " + option + "cacert; and, where it asks who you are, " + option
-                            + "cert and " + option + "key");
+                    "Cannot verify the certificate of " + address + ": no CA certificate was given.",
+                    "Pass the CA certificate with " + option + "cacert. If the server requires a client certificate, also pass " + option + "cert and " + option + "key");
         }
         try {
             SslContextBuilder context =
@@ -45,12 +44,12 @@ public record ClientFiles(
             if (certificate != null && key != null) {
                 context.keyManager(Pem.privateKey(TextFile.read(key)), Pem.certificates(TextFile.read(certificate)));
             } else if (certificate != null || key != null) {
-                throw new Refusal(ExitCode.USAGE, option + "cert and " + option + "key belong together: give both");
+                throw new Refusal(ExitCode.USAGE, option + "cert and " + option + "key must be used together");
             }
             return context.build();
         } catch (GeneralSecurityException | IOException | IllegalArgumentException e) {
             throw new Refusal(
-                    ExitCode.IDENTITY, "the certificates for " + address + " cannot be used: " + e.getMessage());
+                    ExitCode.IDENTITY, "cannot load the TLS certificates or key for " + address + ": " + e.getMessage());
         }
     }
 }

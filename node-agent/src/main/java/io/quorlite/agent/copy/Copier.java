@@ -84,8 +84,7 @@ public final class Copier {
             throw new Refusal(
                     ExitCode.CONFLICT,
                     "WRITTEN_TO",
-                    "Somebody else has written " + present.name() + " to " + target.name()
-                            + " since the copy was begun. It is left as it is, and so is the rest.",
+                    "Another client wrote key " + present.name() + " to " + target.name() + " after the copy began. The copy stopped without overwriting the key.",
                     "");
         }
         if (wanted == null) {

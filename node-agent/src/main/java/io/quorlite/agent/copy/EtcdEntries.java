@@ -75,7 +75,7 @@ final class EtcdEntries implements Entries {
         }
         limit = (int) Math.max(2, Math.min(PAGE_KEYS_MAX, PAGE_BYTES * answer.getKvsCount() / bytes));
         if (page.isEmpty() && more) {
-            throw new Refusal(ExitCode.INTERNAL_ERROR, etcd.name() + " says that there are more keys, and lists none");
+            throw new Refusal(ExitCode.INTERNAL_ERROR, etcd.name() + " reported more keys but returned an empty page");
         }
         return answer.getHeader().getRevision();
     }

@@ -99,14 +99,13 @@ final class EtcdFile implements Source {
         return new Refusal(
                 ExitCode.NO_SPACE,
                 "NO_ROOM",
-                "The keys of " + file + " could not be sorted: " + e.getMessage() + ". Nothing was copied.",
-                "That takes as much room as the file has, in /var/tmp. To have it elsewhere: SQLITE_TMPDIR=/path"
-                        + " node-agent import …");
+                "Cannot sort the keys of " + file + ": " + e.getMessage() + ". Nothing was copied.",
+                "Sorting needs free disk space in /var/tmp equal to the file's size. To use another" + " directory: SQLITE_TMPDIR=/path node-agent import …");
     }
 
     @Override
     public String name() {
-        return "etcd's snapshot " + file;
+        return "etcd snapshot " + file;
     }
 
     /**

@@ -72,12 +72,12 @@ final class KineFile implements Source {
                 ExitCode.CORRUPTION,
                 "UNREADABLE",
                 file + " cannot be read: " + e.getMessage() + ".",
-                "Where it is a copy, its -wal belongs to it. Run this as the user whose file it is, or as root.");
+                "If the file is a copy, copy its -wal file too. Run the command as the file's owner or as root.");
     }
 
     @Override
     public String name() {
-        return "kine's " + file;
+        return "kine database " + file;
     }
 
     @Override
@@ -170,7 +170,7 @@ final class KineFile implements Source {
                 throw new Refusal(
                         ExitCode.CONFLICT,
                         "SOURCE_OPENED",
-                        "A program has begun to use " + file + " while it was read.",
+                        "Another process opened " + file + " while it was being read.",
                         "Run the command again.");
             }
         }

@@ -15,8 +15,7 @@ import java.util.Arrays;
 public final class Sources {
     private static final byte[] SQLITE = "SQLite format 3\0".getBytes(StandardCharsets.US_ASCII);
 
-    private static final String FORMS = "Name an etcd, kine or k8s-dqlite that runs (https://host:2379,"
-            + " unix:///path/kine.sock:12379), a snapshot file of etcd, or kine's SQLite file.";
+    private static final String FORMS = "The source must be a running etcd, kine or k8s-dqlite (https://host:2379," + " unix:///path/kine.sock:12379), an etcd snapshot file, or kine's SQLite file.";
 
     private Sources() {}
 
@@ -37,7 +36,7 @@ public final class Sources {
                     ExitCode.USAGE,
                     "NO_SOURCE",
                     Files.isDirectory(file)
-                            ? from + " is a directory. What is in it is read through the program that has it open."
+                            ? from + " is a directory. To read a data directory, give the endpoint of the server that uses it."
                             : "There is no file " + from + ".",
                     FORMS);
         }
@@ -54,7 +53,7 @@ public final class Sources {
         throw new Refusal(
                 ExitCode.USAGE,
                 "UNKNOWN_FILE",
-                from + " is neither a snapshot file of etcd nor kine's SQLite file.",
-                "A backup of this store is restored: node-agent restore " + from);
+                from + " is neither an etcd snapshot file nor kine's SQLite file.",
+                "If it is a Quorlite backup, restore it instead: node-agent restore " + from);
     }
 }

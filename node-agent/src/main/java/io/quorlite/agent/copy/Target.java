@@ -78,7 +78,7 @@ public final class Target implements AutoCloseable {
             etcd.close();
             throw new Refusal(
                     ExitCode.USAGE,
-                    etcd.name() + " has not all of etcd's calls, and cannot be copied to: it takes an etcd");
+                    "Cannot copy to " + etcd.name() + ": kine implements only part of the etcd API, so the target must be etcd");
         }
     }
 
@@ -140,10 +140,7 @@ public final class Target implements AutoCloseable {
         return new Refusal(
                 ExitCode.CONFLICT,
                 "NOT_EMPTY",
-                "Refused: " + etcd.name() + " has keys already, " + some.getCount() + " in all, such as "
-                        + Entry.text(some.getKvs(0).getKey())
-                        + ". What is copied must not be mixed with them; nothing was"
-                        + " changed.",
+                "Refused: the target must be empty, but " + etcd.name() + " already has keys (" + some.getCount() + " in total, such as " + Entry.text(some.getKvs(0).getKey()) + "). Nothing was changed.",
                 otherwise);
     }
 
@@ -170,7 +167,7 @@ public final class Target implements AutoCloseable {
         }
         if (mark == null) {
             throw new Refusal(
-                    ExitCode.CONFLICT, "NOT_EMPTY", "Somebody else begins to write to " + etcd.name() + ".", "");
+                    ExitCode.CONFLICT, "NOT_EMPTY", "Cannot start the copy: another client has begun writing to " + etcd.name() + ".", "");
         }
         String[] words = mark.getValue().toStringUtf8().split(" ", -1);
         boolean first = words.length > 1 && words[1].equals("0") && mark.getVersion() == 1;
@@ -365,8 +362,8 @@ public final class Target implements AutoCloseable {
             throw new Refusal(
                     ExitCode.CONFLICT,
                     "TWO_COPIES",
-                    "Somebody else copies to " + etcd.name() + " at the same time. This copy ends here.",
-                    "When the other one has ended, run the command again.");
+                    "Another copy to " + etcd.name() + " is in progress, so this copy has stopped.",
+                    "Run the command again after the other copy has finished.");
         });
     }
 

@@ -44,14 +44,14 @@ final class WantedEntries implements Entries {
         if (last != null && Entry.ORDER.compare(last, entry.key()) >= 0) {
             throw new Refusal(
                     ExitCode.INTERNAL_ERROR,
-                    "the source does not list its keys in order: " + entry.name() + " comes after " + Entry.text(last));
+                    "the source returned keys out of order: " + entry.name() + " came after " + Entry.text(last));
         }
         if (entry.key().startsWith(Target.MARK)) {
             throw new Refusal(
                     ExitCode.CONFLICT,
                     "SOURCE_UNFINISHED",
-                    "The source is itself what somebody copies keys to, and has not got all of them.",
-                    "Finish that first: run the command that was interrupted again.");
+                    "The source is incomplete: it is itself the target of an unfinished import or export.",
+                    "Finish that copy first by running the interrupted command again.");
         }
     }
 

@@ -1,5 +1,6 @@
 package io.quorlite.agent.join;
 
+import io.quorlite.agent.refusal.Suggestion;
 import io.quorlite.agent.join.JoinGrant.Peer;
 import io.quorlite.agent.pki.AuthorityRecords;
 import io.quorlite.agent.pki.AuthorityRecords.Issue;
@@ -116,7 +117,7 @@ public final class Admissions {
         long nowNanos = System.nanoTime();
         if (guesses.isExceeded(from, nowNanos)) {
             throw new Refusal(
-                    ExitCode.TOKEN, "TOO_MANY_TRIES", "Too many wrong tokens from " + from + ". Wait a second.", "");
+                    ExitCode.TOKEN, "TOO_MANY_TRIES", "Too many invalid join tokens from " + from + ". Wait a second, then retry.", "");
         }
         CheckedRequest checked = CheckedRequest.of(request);
         Commits.get(records.sync());
@@ -127,7 +128,7 @@ public final class Admissions {
                 return grant;
             }
         }
-        throw new Refusal(ExitCode.TIMEOUT, "BUSY", "Too many nodes join at once; nothing was changed.", "Join again.");
+        throw new Refusal(ExitCode.TIMEOUT, "BUSY", "Too many nodes are joining at the same time; nothing was changed.", "Retry the join.");
     }
 
     private void requireLeading() {
@@ -135,7 +136,7 @@ public final class Admissions {
             throw new Refusal(
                     ExitCode.NO_LEADER,
                     "NOT_LEADER",
-                    "This member does not lead, and only the leader lets nodes in.",
+                    "This node is not the leader, and only the leader can admit new nodes.",
                     "");
         }
     }
@@ -194,12 +195,12 @@ public final class Admissions {
 
     private Refusal unknownToken(CheckedRequest request, String from, long nowNanos) {
         guesses.wrong(from, nowNanos);
-        LOG.warn("a wrong token was shown by {}, with the id {}", from, request.tokenId());
+        LOG.warn("rejected a join request from {}: invalid token with ID {}", from, request.tokenId());
         return new Refusal(
                 ExitCode.TOKEN,
                 "TOKEN_UNKNOWN",
-                "This cluster has no token " + request.tokenId() + " with that secret.",
-                "Create one on a member: node-agent add-node");
+                "The join token " + request.tokenId() + " is unknown to this cluster, or its secret is wrong.",
+                "Create a new token: " + Suggestion.on("a member", "add-node"));
     }
 
     /**
@@ -227,7 +228,7 @@ public final class Admissions {
 
     private static Refusal cannotSign(Exception e) {
         return new Refusal(
-                ExitCode.INTERNAL_ERROR, "CANNOT_SIGN", "No certificate can be issued here: " + e.getMessage(), "");
+                ExitCode.INTERNAL_ERROR, "CANNOT_SIGN", "This node cannot issue certificates: " + e.getMessage(), "");
     }
 
     private Issue issue(KeyEncryptionKey kek, CheckedRequest request, long memberId) {

@@ -54,6 +54,6 @@ public final class AttributeRecords {
                 return;
             }
         }
-        throw new Refusal(ExitCode.CONFLICT, "BUSY", "The member's attributes keep changing; try again.", "");
+        throw new Refusal(ExitCode.CONFLICT, "BUSY", "Cannot update the node's attributes because of repeated concurrent changes; try again.", "");
     }
 }

@@ -50,8 +50,8 @@ final class Commits {
                 new Refusal(
                         ExitCode.NO_LEADER,
                         "NO_LEADER",
-                        "The cluster has no leader at the moment, so nothing can be changed.",
-                        "See why: node-agent status");
+                        "The cluster currently has no leader, so it cannot accept changes.",
+                        "To find the cause: node-agent status");
             default ->
                 new Refusal(ExitCode.INTERNAL_ERROR, refused.kind().name(), String.valueOf(refused.getMessage()), "");
         };
@@ -61,7 +61,7 @@ final class Commits {
         return new Refusal(
                 ExitCode.TIMEOUT,
                 "OUTCOME_UNKNOWN",
-                "The cluster did not answer in time; what was asked for may have happened, or may yet.",
-                "The same command can be given again: it does nothing twice.");
+                "The request timed out and its outcome is unknown: the cluster may have applied it, or" + " may still apply it.",
+                "It is safe to run the same command again.");
     }
 }

@@ -1,5 +1,6 @@
 package io.quorlite.agent.join;
 
+import io.quorlite.agent.refusal.Suggestion;
 import io.quorlite.agent.http.Connections;
 import io.quorlite.agent.pki.SpkiPin;
 import io.quorlite.agent.refusal.ExitCode;
@@ -158,10 +159,8 @@ final class Endpoints {
             return new Refusal(
                     ExitCode.IDENTITY,
                     "WRONG_CA",
-                    endpoint + " presented CA " + trust.presented().get().brief() + ", the token expects "
-                            + pins.stream().map(SpkiPin::brief).collect(Collectors.joining(" or "))
-                            + ". Someone may be intercepting, or the cluster CA was replaced. Nothing was sent.",
-                    "If the CA was replaced, create a new token on a member: node-agent add-node");
+                    endpoint + " presented CA " + trust.presented().get().brief() + ", but the token expects " + pins.stream().map(SpkiPin::brief).collect(Collectors.joining(" or ")) + ". The connection may have been intercepted, or the cluster CA was replaced. Nothing was sent.",
+                    "If the CA was replaced, create a new token: " + Suggestion.on("a member", "add-node"));
         }
         if (trust.presented().isPresent() && !isBroken(failure)) {
             return new Refusal(
@@ -221,6 +220,6 @@ final class Endpoints {
                 ExitCode.UNREACHABLE,
                 "UNREACHABLE",
                 "No member is reachable at the addresses in the token: " + each + ".",
-                "Check the network and that a member runs: node-agent status");
+                "Check the network, and that a member is running: " + Suggestion.on("a member", "status"));
     }
 }

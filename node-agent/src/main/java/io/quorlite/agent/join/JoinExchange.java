@@ -1,5 +1,6 @@
 package io.quorlite.agent.join;
 
+import io.quorlite.agent.refusal.Suggestion;
 import io.quorlite.agent.http.Connections;
 import io.quorlite.agent.http.HttpReply;
 import io.quorlite.agent.http.Json;
@@ -92,10 +93,8 @@ public final class JoinExchange {
         return Optional.of(new Refusal(
                 ExitCode.TOKEN,
                 "TOKEN_EXPIRED",
-                "Token " + token.id() + " expired " + Spans.text(Duration.between(token.expires(), now))
-                        + " ago. Create a new one on a member: node-agent add-node",
-                "That is so if this host's clock is right, which says " + now.truncatedTo(ChronoUnit.SECONDS)
-                        + "; no member could be asked."));
+                "Token " + token.id() + " expired " + Spans.text(Duration.between(token.expires(), now)) + " ago. Create a new one: " + Suggestion.on("a member", "add-node"),
+                "No member was reachable, so the expiry was checked against this host's clock, which reads " + now.truncatedTo(ChronoUnit.SECONDS) + "."));
     }
 
     private JoinGrant askOnce(Requests requests, Duration timeout) {
@@ -113,9 +112,8 @@ public final class JoinExchange {
         return new Refusal(
                 ExitCode.TIMEOUT,
                 "OUTCOME_UNKNOWN",
-                "The connection was lost before the cluster's answer came (" + reason
-                        + "); it may have let this node in.",
-                "Give the same command again: the token is this node's for 10 minutes.");
+                "The connection was lost before the cluster responded (" + reason + "); this node may already have been admitted.",
+                "Run the same command again: this node can reuse the token for 10 minutes.");
     }
 
     private static JoinGrant ask(Connected member, JoinRequest request) throws IOException {
@@ -128,12 +126,12 @@ public final class JoinExchange {
                 Json.write(request),
                 Map.of());
         if (!reply.isOk()) {
-            throw reply.refusal().orElseThrow(() -> new IOException("the answer says nothing"));
+            throw reply.refusal().orElseThrow(() -> new IOException("the error response has no details"));
         }
         try {
             return Json.read(reply.body(), JoinGrant.class);
         } catch (RuntimeException e) { // includes a response that lacks a required field
-            throw new IOException("the answer is not what a member says", e);
+            throw new IOException("the response is not a valid join response", e);
         }
     }
 

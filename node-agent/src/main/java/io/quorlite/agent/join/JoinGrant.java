@@ -55,7 +55,7 @@ public record JoinGrant(
                     Pem.certificates(authorities),
                     KeyEncryptionKey.parse(keyEncryptionKey));
         } catch (CertificateException | IllegalArgumentException e) {
-            throw new IOException("what the cluster granted cannot be used: " + e.getMessage(), e);
+            throw new IOException("cannot use the certificates and keys that the cluster issued: " + e.getMessage(), e);
         }
     }
 

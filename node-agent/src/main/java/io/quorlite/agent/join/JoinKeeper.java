@@ -81,9 +81,9 @@ public final class JoinKeeper implements AutoCloseable {
         try {
             look();
         } catch (Refusal e) {
-            LOG.info("newcomers were not looked after this time: {}", e.getMessage());
+            LOG.info("cannot process pending joins, will retry: {}", e.getMessage());
         } catch (RuntimeException e) {
-            LOG.warn("newcomers could not be looked after", e);
+            LOG.warn("failed to process pending joins", e);
         }
     }
 
@@ -127,7 +127,7 @@ public final class JoinKeeper implements AutoCloseable {
                 new Member(joining.id(), joining.name(), PeerAddress.parse(joining.peerAddress()), true));
         adding.change = adding.change.whenComplete((added, failure) -> {
             if (failure != null) {
-                LOG.debug("{} is not added yet: {}", joining.name(), failure.toString());
+                LOG.debug("cannot add joining node {} as a learner yet: {}", joining.name(), failure.toString());
             }
         });
     }
@@ -167,7 +167,7 @@ public final class JoinKeeper implements AutoCloseable {
         changes.addAll(new Revocations(records, clock).ofMember(joining.id(), "its join was taken back"));
         if (Commits.commit(records, new SystemTxn(conditions, changes))) {
             LOG.info(
-                    "{} did not become a full member in time: it was removed, and token {} has its use back",
+                    "node {} did not finish joining in time: it was removed, and its use of token {} was refunded",
                     joining.name(),
                     joining.tokenId());
         }

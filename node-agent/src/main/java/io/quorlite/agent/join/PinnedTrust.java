@@ -59,7 +59,7 @@ final class PinnedTrust extends X509ExtendedTrustManager {
                 .filter(certificate -> pins.contains(SpkiPin.of(certificate)))
                 .toList();
         if (authorities.isEmpty()) {
-            throw new CertificateException("no certificate of the chain has a key that the token names");
+            throw new CertificateException("no certificate in the server's chain matches a CA pinned in the join token");
         }
         pinned = true;
         requireNode(chain[0]);
@@ -71,12 +71,10 @@ final class PinnedTrust extends X509ExtendedTrustManager {
     private void requireNode(X509Certificate certificate) throws CertificateException {
         LeafIdentity holder = LeafIdentity.of(certificate).orElse(null);
         if (holder == null || holder.role() != CertificateRole.NODE) {
-            throw new CertificateException("it is that of "
-                    + certificate.getSubjectX500Principal().getName() + ", which is no node of a cluster");
+            throw new CertificateException("the certificate belongs to " + certificate.getSubjectX500Principal().getName() + ", which is not a cluster node");
         }
         if (clusterId != 0 && holder.clusterId() != clusterId) {
-            throw new CertificateException("it is that of a node of cluster " + LeafIdentity.hex(holder.clusterId())
-                    + ", the token is for cluster " + LeafIdentity.hex(clusterId));
+            throw new CertificateException("the certificate belongs to a node of cluster " + LeafIdentity.hex(holder.clusterId()) + ", but the token is for cluster " + LeafIdentity.hex(clusterId));
         }
     }
 
@@ -94,7 +92,7 @@ final class PinnedTrust extends X509ExtendedTrustManager {
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String authType) throws CertificateException {
-        throw new CertificateException("a server is believed for a host only");
+        throw new CertificateException("cannot verify a server certificate without the connection's host name");
     }
 
     @Override
@@ -115,7 +113,7 @@ final class PinnedTrust extends X509ExtendedTrustManager {
     }
 
     private static CertificateException noClients() {
-        return new CertificateException("this side has no clients");
+        return new CertificateException("this trust manager verifies only servers, not clients");
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.quorlite.agent.join;
 
+import io.quorlite.agent.refusal.Suggestion;
 import io.quorlite.agent.refusal.ExitCode;
 import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.datastore.ClusterMembers;
@@ -72,7 +73,7 @@ final class Preconditions {
 
     private void requireGood(TokenRecord token, long memberId, CheckedRequest request) {
         Instant now = clock.instant();
-        String again = " Create a new one on a member: node-agent add-node";
+        String again = " Create a new one: " + Suggestion.on("a member", "add-node");
         if (memberId != 0 && !token.isRevoked()) {
             return; // the node was already admitted with this token
         }
@@ -100,8 +101,7 @@ final class Preconditions {
             throw new Refusal(
                     ExitCode.TOKEN,
                     "TOKEN_NAME",
-                    "Token " + token.id() + " is for a node with the name " + token.name() + ", not " + request.name()
-                            + ".",
+                    "Token " + token.id() + " is restricted to the node name " + token.name() + ", but this node is named " + request.name() + ".",
                     "Join with --name " + token.name());
         }
     }
@@ -128,8 +128,7 @@ final class Preconditions {
             throw new Refusal(
                     ExitCode.VERSION_SKEW,
                     "VERSION_SKEW",
-                    "Version " + theirs + " cannot join a cluster of version " + version
-                            + ": they may be one minor version apart.",
+                    "Version " + theirs + " cannot join a cluster of version " + version + ": versions may differ by at most one minor version.",
                     "Install node-agent " + version + " on this host.");
         }
         Release cluster = clusterVersion.current();
@@ -140,11 +139,10 @@ final class Preconditions {
             throw new Refusal(
                     ExitCode.VERSION_SKEW,
                     "VERSION_SKEW",
-                    "Version " + theirs + " cannot join a cluster of version " + cluster
-                            + (minors < 0 ? ": it was upgraded for good." : ": its upgrade is not finalized."),
+                    "Version " + theirs + " cannot join a cluster of version " + cluster + (minors < 0 ? ": the cluster's upgrade has been finalized." : ": the cluster's upgrade has not been finalized yet."),
                     minors < 0
                             ? "Install node-agent " + version + " on this host."
-                            : "On a member: node-agent upgrade finalize");
+                            : "Finalize the upgrade first: " + Suggestion.on("a member", "upgrade finalize"));
         }
     }
 
@@ -163,8 +161,8 @@ final class Preconditions {
 
     private static void requireOther(CheckedRequest request, String name, String address, String whose) {
         String hint = whose.equals("a member")
-                ? "Choose another, or remove that member first if it is gone: node-agent remove-node " + name
-                : "Choose another, or wait until it has joined or given up.";
+                ? "Choose another name or address. If that member is permanently gone, remove it first: " + Suggestion.on("a member", "remove-node " + name)
+                : "Choose another name or address, or wait until the other node's join has completed or timed out.";
         if (name.equals(request.name())) {
             throw new Refusal(
                     ExitCode.CONFLICT,
@@ -203,7 +201,7 @@ final class Preconditions {
                     "NO_QUORUM",
                     "No quorum: " + reachable.size() + " of " + voters.size() + " voters reachable ("
                             + String.join(", ", reachable) + "). Not reachable: " + String.join(", ", missing) + ".",
-                    "Bring them back first; see: node-agent status");
+                    "Restore the unreachable nodes first. For details: " + Suggestion.on("a member", "status"));
         }
     }
 
@@ -213,10 +211,8 @@ final class Preconditions {
             throw new Refusal(
                     ExitCode.PREFLIGHT,
                     "CLOCK_SKEW",
-                    "The clock of this host is " + Spans.text(Duration.ofMillis(Math.abs(ahead)))
-                            + (ahead > 0 ? " ahead of" : " behind")
-                            + " the cluster's; 5 s are allowed, as certificates and leases go by it.",
-                    "Set it right, or have a time service do it (chrony, systemd-timesyncd), and join again.");
+                    "This host's clock is " + Spans.text(Duration.ofMillis(Math.abs(ahead))) + (ahead > 0 ? " ahead of" : " behind") + " the cluster's. The limit is 5 s, because certificates and leases depend on the clock.",
+                    "Correct the clock, for example with chrony or systemd-timesyncd, then join again.");
         }
     }
 
@@ -226,9 +222,8 @@ final class Preconditions {
             throw new Refusal(
                     ExitCode.NO_SPACE,
                     "NO_DISK_SPACE",
-                    "The cluster's data needs " + (needed >> 20) + " MiB, and this host has " + (freeBytes >> 20)
-                            + " MiB free where its data directory is.",
-                    "Free some, or choose another with --data-dir.");
+                    "The cluster's data needs " + (needed >> 20) + " MiB, but the disk of this host's data directory has only " + (freeBytes >> 20) + " MiB free.",
+                    "Free disk space, or choose another directory with --data-dir.");
         }
     }
 

@@ -87,16 +87,16 @@ public final class Tokens {
 
         public Wish {
             if (ttl.compareTo(Duration.ofSeconds(1)) < 0 || ttl.compareTo(TTL_MAX) > 0) {
-                throw new Refusal(ExitCode.USAGE, "A token lives from 1 second to " + TTL_MAX.toDays() + " days.");
+                throw new Refusal(ExitCode.USAGE, "A token's TTL must be between 1 second and " + TTL_MAX.toDays() + " days.");
             }
             if (uses < 1 || uses > USES_MAX) {
-                throw new Refusal(ExitCode.USAGE, "A token can be used 1 to " + USES_MAX + " times, not " + uses + ".");
+                throw new Refusal(ExitCode.USAGE, "A token's number of uses must be between 1 and " + USES_MAX + ", not " + uses + ".");
             }
             if (name != null) {
                 LeafIdentity.requireName("--name", name);
             }
             if (description.length() > TEXT_LENGTH_MAX || createdBy.length() > TEXT_LENGTH_MAX) {
-                throw new Refusal(ExitCode.USAGE, "A description has at most " + TEXT_LENGTH_MAX + " characters.");
+                throw new Refusal(ExitCode.USAGE, "A token's description must be at most " + TEXT_LENGTH_MAX + " characters long.");
             }
         }
     }
@@ -111,8 +111,8 @@ public final class Tokens {
             throw new Refusal(
                     ExitCode.CONFLICT,
                     "NO_ADMIN_ADDRESS",
-                    "No member has an admin address that others can reach, so nobody could join there.",
-                    "Give this node one: node-agent config set listen.admin HOST:2382, and restart it");
+                    "Cannot create a join token: no member has an admin address that other hosts can reach.",
+                    "Set one on this node, then restart the node: node-agent config set listen.admin HOST:2382");
         }
         Instant now = clock.instant();
         List<Change> changes = new ArrayList<>(forgotten(now));
@@ -120,8 +120,8 @@ public final class Tokens {
             throw new Refusal(
                     ExitCode.CONFLICT,
                     "TOO_MANY_TOKENS",
-                    "There are " + TOKENS_MAX + " tokens.",
-                    "Revoke some: node-agent token list");
+                    "The cluster has reached its limit of " + TOKENS_MAX + " join tokens.",
+                    "A token counts until " + REMEMBERED.toDays() + " days after it expires. To list the tokens: node-agent token list");
         }
         for (int attempt = 0; attempt < 5; attempt++) { // IDs are short, so a collision is possible
             JoinToken token = draw(wish, endpoints, now);
@@ -132,7 +132,7 @@ public final class Tokens {
                 return token;
             }
         }
-        throw new Refusal(ExitCode.INTERNAL_ERROR, "no free id was found for a token");
+        throw new Refusal(ExitCode.INTERNAL_ERROR, "cannot generate an unused token ID");
     }
 
     private JoinToken draw(Wish wish, List<PeerAddress> endpoints, Instant now) {
@@ -142,8 +142,8 @@ public final class Tokens {
             throw new Refusal(
                     ExitCode.CONFLICT,
                     "PLAIN_TEXT",
-                    "This cluster has no certificate authority, so nobody can join it safely.",
-                    "Make one with: node-agent init");
+                    "This cluster has no certificate authority (CA), so nodes cannot join it securely.",
+                    "Create a cluster with a CA: node-agent init");
         }
         return JoinToken.draw(
                 random,
@@ -224,7 +224,7 @@ public final class Tokens {
 
     private static Refusal unknown(TokenId id) {
         return new Refusal(
-                ExitCode.CONFLICT, "TOKEN_NOT_FOUND", "There is no token " + id + ".", "See: node-agent token list");
+                ExitCode.CONFLICT, "TOKEN_NOT_FOUND", "There is no token " + id + ".", "To list the tokens: node-agent token list");
     }
 
     /** A decoded token together with the system record that it was read from, for conditional updates. */

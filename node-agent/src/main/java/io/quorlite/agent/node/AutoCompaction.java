@@ -69,14 +69,14 @@ final class AutoCompaction implements AutoCloseable {
                     && status.replication().isLeader()) {
                 store.compact(revision, false).whenComplete((done, failure) -> {
                     if (failure == null) {
-                        LOG.info("history before revision {} is compacted, as it need not be kept", revision);
+                        LOG.info("auto-compaction removed key history before revision {}", revision);
                     } else {
-                        LOG.debug("history is not compacted now, but with the next look", failure);
+                        LOG.debug("auto-compaction failed; retrying at the next interval", failure);
                     }
                 });
             }
         } catch (RuntimeException e) {
-            LOG.warn("looking after history failed", e);
+            LOG.warn("auto-compaction failed", e);
         }
     }
 

@@ -195,7 +195,7 @@ public final class Background {
             throws IOException, InterruptedException {
         AdminClient client = new AdminClient(new Endpoint.Local(folder.adminSocket()), null);
         long deadlineNanos = System.nanoTime() + limit.toNanos();
-        String last = "it has not answered yet";
+        String last = "its admin API has not responded yet";
         while (System.nanoTime() < deadlineNanos) {
             try {
                 NodeStatus status = client.get("/v1/node", NodeStatus.class, CALL);
@@ -203,7 +203,7 @@ public final class Background {
                 if (status.ready() || !serving) {
                     return status;
                 }
-                last = status.leaderId() == null ? "it knows no leader" : "it does not serve yet";
+                last = status.leaderId() == null ? "it has no leader" : "it is not serving clients yet";
             } catch (Refusal e) {
                 Optional<Refusal> found = failure.found();
                 if (found.isPresent()) {
@@ -215,8 +215,8 @@ public final class Background {
         throw new Refusal(
                 ExitCode.TIMEOUT,
                 "TIMEOUT",
-                "The node is not ready after " + limit.toSeconds() + " s: " + last + ". It goes on trying.",
-                "Its log: " + log + "; how it stands: node-agent status --data-dir " + folder.root());
+                "The node is not ready after " + limit.toSeconds() + " s: " + last + ". Startup continues in the background.",
+                "Log: " + log + "; to check progress: node-agent status --data-dir " + folder.root());
     }
 
     private Refusal ended(int exitValue) throws IOException {
@@ -243,10 +243,10 @@ public final class Background {
                     exitCode,
                     "START_FAILED",
                     words.startsWith(NOT_STARTED) ? words : NOT_STARTED + ": " + words,
-                    "Its log: " + log);
+                    "Log: " + log);
         }
         return new Refusal(
-                exitCode, "START_FAILED", NOT_STARTED + ". The end of its log, " + log + ":\n" + end(lines), "");
+                exitCode, "START_FAILED", NOT_STARTED + ". Last lines of its log (" + log + "):\n" + end(lines), "");
     }
 
     /** Returns the log lines written since the process was started, with JSON lines converted to text. */
@@ -269,7 +269,7 @@ public final class Background {
         List<String> words =
                 lines.stream().filter(line -> !line.startsWith("\t")).toList();
         if (words.isEmpty()) {
-            return "    (it has said nothing)";
+            return "    (no output)";
         }
         return "    " + String.join("\n    ", words.subList(Math.max(0, words.size() - LOG_LINES), words.size()));
     }

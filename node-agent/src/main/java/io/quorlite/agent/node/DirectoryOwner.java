@@ -31,10 +31,8 @@ final class DirectoryOwner {
             throw new Refusal(
                     ExitCode.REFUSED_UNSAFE,
                     "ANOTHERS_NODE",
-                    "Refused: the node in " + folder.root() + " is " + owner
-                            + "'s, who could not start it any more after " + System.getProperty("user.name") + " has.",
-                    "Type it as " + owner + ", such as: sudo -u " + owner + " node-agent start --data-dir "
-                            + folder.root());
+                    "Refused: the node in " + folder.root() + " is owned by user " + owner + ". Running it as " + System.getProperty("user.name") + " would create files that the owner cannot open.",
+                    "Run the command as " + owner + ", for example: sudo -u " + owner + " node-agent start --data-dir " + folder.root());
         }
     }
 

@@ -15,7 +15,7 @@ final class HangUp {
         try {
             Signal.handle(new Signal("HUP"), signal -> reaction.run());
         } catch (IllegalArgumentException e) { // the JVM runs with -Xrs, or the platform has no SIGHUP
-            LOG.info("SIGHUP is not heard: {}", e.getMessage());
+            LOG.info("cannot install the SIGHUP handler for configuration reloads: {}", e.getMessage());
         }
     }
 }

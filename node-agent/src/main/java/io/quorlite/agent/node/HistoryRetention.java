@@ -35,7 +35,7 @@ record HistoryRetention(Duration time, long revisions) {
         // a bare number means hours, as in etcd
         Duration time = Durations.parse(config.where(Key.COMPACTION_RETENTION), text, "h");
         if (!time.isZero() && (time.toSeconds() < 1 || time.compareTo(TIME_MAX) > 0)) {
-            throw config.wrong(Key.COMPACTION_RETENTION, "1s to 366d, or 0 for no compaction, not " + text);
+            throw config.wrong(Key.COMPACTION_RETENTION, "must be 1s to 366d, or 0 for no compaction, not " + text);
         }
         return time;
     }

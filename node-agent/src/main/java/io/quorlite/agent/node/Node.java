@@ -139,7 +139,7 @@ final class Node implements AutoCloseable {
                 parts, ActivityLog.start(settings.name(), store, server.calls(), certificates(store, security)));
         BackupRoute backups = new BackupRoute(
                 store,
-                () -> activity.note(Event.Kind.BACKUP, "a backup of " + settings.name() + " was made on request"));
+                () -> activity.note(Event.Kind.BACKUP, "manual backup created on " + settings.name()));
         Routes routes = AdminRoutes.create(local, status, running, server, secured)
                 .add("POST", BackupRoute.PATH, Access.OPERATE, backups::create)
                 .add("POST", BackupRoute.ETCD_PATH, Access.OPERATE, backups::createForEtcd)
@@ -150,7 +150,7 @@ final class Node implements AutoCloseable {
                 store,
                 folder.staging(),
                 revision -> activity.note(
-                        Event.Kind.BACKUP, "all data is that of a backup, from revision " + revision + " on"));
+                        Event.Kind.BACKUP, "all data was restored from a backup; revisions continue from " + revision));
         StatusPage.add(routes, activity);
         AdminServer admin = opening(parts, new AdminServer(routes));
         CompletableFuture<Void> over = new CompletableFuture<>();
@@ -314,7 +314,7 @@ final class Node implements AutoCloseable {
             try {
                 parts.pop().close();
             } catch (Exception e) {
-                LOG.error("a part of the node did not stop in order", e);
+                LOG.error("a node component failed to shut down cleanly", e);
             }
         }
     }

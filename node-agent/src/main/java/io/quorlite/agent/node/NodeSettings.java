@@ -102,7 +102,7 @@ public record NodeSettings(
         List<NamedPeer> peers = initialCluster.isBlank() ? List.of() : Addresses.parseCluster(initialCluster);
         if (secured && !peers.isEmpty()) {
             throw new Refusal(
-                    ExitCode.USAGE, "--initial-cluster is for nodes that were not initialised; this one grows by join");
+                    ExitCode.USAGE, "--initial-cluster cannot be used with a node that was set up by init or join; add nodes" + " to its cluster with join");
         }
         String host = config.text(Key.ADVERTISE_HOST, () -> "127.0.0.1");
         return new NodeSettings(
@@ -149,8 +149,7 @@ public record NodeSettings(
                 .findFirst()
                 .orElseThrow(() -> new Refusal(
                         ExitCode.USAGE,
-                        "--name " + name + " is not in --initial-cluster " + initialCluster
-                                + ": a member finds itself there by its name"));
+                        "--name " + name + " is not in --initial-cluster " + initialCluster + ": the list must include this node's own name"));
         String own = config.text(Key.LISTEN_PEER);
         return checked(config, Key.LISTEN_PEER, own.isEmpty() ? self.address().toString() : own);
     }
@@ -177,7 +176,7 @@ public record NodeSettings(
         List<String> origins = config.texts(Key.CORS);
         for (String origin : origins) {
             if (!ORIGIN.matcher(origin).matches()) {
-                throw config.wrong(Key.CORS, "an origin such as https://ui.example.org, or *, not '" + origin + "'");
+                throw config.wrong(Key.CORS, "must be an origin such as https://ui.example.org, or *, not '" + origin + "'");
             }
         }
         return Set.copyOf(origins);
@@ -186,7 +185,7 @@ public record NodeSettings(
     private static Duration electionTimeout(Configuration config) {
         Duration timeout = config.duration(Key.ELECTION_TIMEOUT);
         if (timeout.toMillis() < 50 || timeout.toMillis() > 50_000) {
-            throw config.wrong(Key.ELECTION_TIMEOUT, "50 to 50000 milliseconds, not " + timeout.toMillis());
+            throw config.wrong(Key.ELECTION_TIMEOUT, "must be 50 to 50000 milliseconds, not " + timeout.toMillis());
         }
         return timeout;
     }
@@ -195,7 +194,7 @@ public record NodeSettings(
         Duration interval = config.duration(Key.WATCH_PROGRESS_INTERVAL);
         if (interval.compareTo(Duration.ofMillis(100)) < 0 || interval.compareTo(Duration.ofDays(1)) > 0) {
             throw config.wrong(
-                    Key.WATCH_PROGRESS_INTERVAL, "100ms to 1d, not " + config.text(Key.WATCH_PROGRESS_INTERVAL));
+                    Key.WATCH_PROGRESS_INTERVAL, "must be 100ms to 1d, not " + config.text(Key.WATCH_PROGRESS_INTERVAL));
         }
         return interval;
     }
@@ -208,7 +207,7 @@ public record NodeSettings(
     private static long quota(Configuration config) {
         long bytes = config.size(Key.QUOTA);
         if (bytes <= 0) {
-            throw config.wrong(Key.QUOTA, "more than nothing, not " + config.text(Key.QUOTA));
+            throw config.wrong(Key.QUOTA, "must be greater than 0, not " + config.text(Key.QUOTA));
         }
         return bytes;
     }
@@ -216,7 +215,7 @@ public record NodeSettings(
     private static int requestBytesMax(Configuration config) {
         long bytes = config.size(Key.MAX_REQUEST_BYTES);
         if (bytes < REQUEST_BYTES_LEAST || bytes > REQUEST_BYTES_MOST) {
-            throw config.wrong(Key.MAX_REQUEST_BYTES, "64KiB to 10MiB, not " + config.text(Key.MAX_REQUEST_BYTES));
+            throw config.wrong(Key.MAX_REQUEST_BYTES, "must be 64KiB to 10MiB, not " + config.text(Key.MAX_REQUEST_BYTES));
         }
         return (int) bytes;
     }
@@ -224,7 +223,7 @@ public record NodeSettings(
     private static int operationsMax(Configuration config) {
         long operations = config.number(Key.MAX_TXN_OPS, 1);
         if (operations > OPERATIONS_MOST) {
-            throw config.wrong(Key.MAX_TXN_OPS, "at most " + OPERATIONS_MOST + ", not " + operations);
+            throw config.wrong(Key.MAX_TXN_OPS, "must be at most " + OPERATIONS_MOST + ", not " + operations);
         }
         return (int) operations;
     }
@@ -259,10 +258,10 @@ public record NodeSettings(
         try {
             store.roleTargets(targets).get(30, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            throw new IOException("the cluster's targets cannot be recorded", e);
+            throw new IOException("cannot store the cluster's target numbers of voters and standbys", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IOException("interrupted at the first start", e);
+            throw new IOException("interrupted during the node's first start", e);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.quorlite.agent.node;
 
+import io.quorlite.agent.refusal.Suggestion;
 import io.quorlite.agent.config.DataFolder;
 import io.quorlite.agent.http.Json;
 import io.quorlite.agent.node.Succession.Successor;
@@ -99,13 +100,7 @@ final class OldCluster implements AutoCloseable {
         return new Refusal(
                 ExitCode.CONFLICT,
                 "CLUSTER_OVER",
-                "Cluster " + ended.clusterId() + " is over: " + successor.name() + " (" + successor.address()
-                        + ") was made a cluster of its own, " + successor.clusterId()
-                        + ", by 'recover force-single'. This node keeps its data and does not run with it. To join the"
-                        + " new cluster: node-agent add-node there, and here: node-agent join --reset <token> --data-dir "
-                        + folder.root() + ". Only if"
-                        + " the old one is to go on instead: stop " + successor.name() + " for good, and remove "
-                        + folder.root().resolve(MARKER),
+                "Cluster " + ended.clusterId() + " was replaced: 'recover force-single' turned " + successor.name() + " (" + successor.address() + ") into the new cluster " + successor.clusterId() + ". This node will not run with the old cluster's data, which is left unchanged. To join" + " the new cluster, get a token: " + Suggestion.on(successor.name(), "add-node") + "; then run on this host: node-agent join --reset <token> --data-dir " + folder.root() + ". To keep the old cluster instead, stop " + successor.name() + " permanently and delete " + folder.root().resolve(MARKER),
                 "");
     }
 
@@ -127,7 +122,7 @@ final class OldCluster implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (IOException | RuntimeException e) {
-            LOG.warn("it cannot be looked after whether this cluster is over: {}", e.toString());
+            LOG.warn("cannot check whether this cluster was replaced by 'recover force-single': {}", e.toString());
         }
     }
 
@@ -164,9 +159,7 @@ final class OldCluster implements AutoCloseable {
         succession
                 .besides(now)
                 .ifPresent(other -> LOG.error(
-                        "there are two clusters with this one's data: {} ({}) was made cluster {} by 'recover"
-                                + " force-single', while this one has a leader and takes writes. Keep one: either"
-                                + " node-agent remove-node {} --data-dir {}, or stop this cluster's nodes and join them there",
+                        "split brain: 'recover force-single' turned {} ({}) into the new cluster {}, but this" + " cluster still has a leader and accepts writes. Keep only one of them: either run" + " node-agent remove-node {} --data-dir {}, or stop this cluster's nodes and join them to" + " the new cluster",
                         other.name(),
                         other.address(),
                         other.clusterId(),

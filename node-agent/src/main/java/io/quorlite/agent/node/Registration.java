@@ -77,7 +77,7 @@ final class Registration implements AutoCloseable {
             }
             return true;
         } catch (ExecutionException | TimeoutException | Refusal e) {
-            LOG.debug("not registered yet", e);
+            LOG.debug("cannot record this node's admin address and version in the cluster yet; retrying", e);
             return store.terminated().isDone();
         }
     }

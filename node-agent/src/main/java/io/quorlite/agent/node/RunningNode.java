@@ -54,7 +54,7 @@ public final class RunningNode {
         AgentLogging.bound(folder.log());
         DirectoryOwner.another(folder)
                 .ifPresent(owner -> LOG.warn(
-                        "the data in {} is {}'s, who may not be able to open what is written now",
+                        "the data directory {} is owned by user {}, who may be unable to open the files that this" + " process writes",
                         folder.root(),
                         owner));
         Node node = Node.start(settings, configuration, again);
@@ -70,15 +70,15 @@ public final class RunningNode {
                         .addKeyValue("setting", change.key())
                         .addKeyValue("value", change.value())
                         .log(
-                                "{} is {} now in {}: {}",
+                                "setting {} changed to {} (from {}): {}",
                                 change.key(),
                                 change.value(),
                                 change.origin(),
-                                change.state() == RunningConfiguration.State.APPLIED ? "in force" : "needs a restart");
+                                change.state() == RunningConfiguration.State.APPLIED ? "applied" : "needs a restart");
             }
-            LOG.info("the settings were read again");
+            LOG.info("configuration reloaded");
         } catch (Refusal e) {
-            LOG.error("the settings cannot be read again, the node goes on with those it has: {}", e.getMessage());
+            LOG.error("cannot reload the configuration, so the node keeps its current settings: {}", e.getMessage());
         }
     }
 
@@ -95,14 +95,14 @@ public final class RunningNode {
         } catch (ExecutionException e) {
             // The store has stopped itself and rejects all requests, so the process only has to exit.
             if (e.getCause() instanceof RemovedFromClusterException removed) {
-                LOG.error("node {} stops: {}", settings.name(), removed.getMessage());
+                LOG.error("node {} is stopping: {}", settings.name(), removed.getMessage());
             } else if (e.getCause() instanceof Refusal refusal) {
-                LOG.error("node {} stops: {}", settings.name(), refusal.getMessage());
+                LOG.error("node {} is stopping: {}", settings.name(), refusal.getMessage());
             } else if (e.getCause() instanceof DiskFullException) {
                 // the store has already logged a one-line error
-                LOG.debug("node {} stops", settings.name(), e.getCause());
+                LOG.debug("node {} is stopping because the disk is full", settings.name(), e.getCause());
             } else {
-                LOG.error("node {} stops", settings.name(), e.getCause());
+                LOG.error("node {} is stopping after a fatal error", settings.name(), e.getCause());
             }
             return Diagnosis.exitCode(Objects.requireNonNullElse(e.getCause(), e));
         } finally {
@@ -112,7 +112,7 @@ public final class RunningNode {
 
     private void stopInOrder(CountDownLatch stopped) {
         if (stopped.getCount() > 0) { // otherwise the node has already stopped itself
-            LOG.info("node {} stops", settings.name());
+            LOG.info("node {} is stopping", settings.name());
             node.store().handOver(HAND_OVER_MAX).join();
         }
         node.close();
@@ -130,7 +130,7 @@ public final class RunningNode {
             }
             if (System.nanoTime() > nextWordNanos) {
                 say(String.format(
-                        "node %s waits for a leader: %d members, a majority of them must run",
+                        "node %s is waiting for a leader: the cluster has %d members, and a quorum must be running",
                         settings.name(), node.store().members().size()));
                 nextWordNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
             }
@@ -168,7 +168,7 @@ public final class RunningNode {
                 settings.dataDirectory(),
                 members,
                 members == 1 ? "member" : "members",
-                answering == voters ? "" : " (" + answering + " of " + voters + " voters answer)",
+                answering == voters ? "" : " (" + answering + " of " + voters + " voters healthy)",
                 tolerated,
                 tolerated == 1 ? "failure" : "failures"));
         if (AgentLogging.isStructured()) {

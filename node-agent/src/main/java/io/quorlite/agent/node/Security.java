@@ -71,7 +71,7 @@ final class Security implements AutoCloseable {
                 : null;
         if (data != null && shown != null && !data.equals(shown)) {
             LOG.warn(
-                    "the data is of cluster {}, the certificates were of cluster {}: they are in {} now, and new ones are made",
+                    "the data belongs to cluster {} but the certificates to cluster {}: moved the" + " certificates to {} and creating new ones",
                     data,
                     shown,
                     directory.setAside());
@@ -103,7 +103,7 @@ final class Security implements AutoCloseable {
                 OldCluster.requireCurrent(folder, self.get(), succession());
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new IOException("interrupted at the start", e);
+                throw new IOException("interrupted during startup", e);
             }
         }
     }
@@ -133,7 +133,7 @@ final class Security implements AutoCloseable {
                 settings.setTargets(store);
                 certificates.initialise(store.system(), given, self, renewal());
             } catch (CertificateException e) {
-                throw new IOException("the cluster's certificates cannot be made", e);
+                throw new IOException("cannot create the cluster's certificates", e);
             }
         }
         GivenAuthority.forget(folder); // also deletes files left by an interrupted start
@@ -146,7 +146,7 @@ final class Security implements AutoCloseable {
         try {
             return GivenAuthority.read(folder);
         } catch (CertificateException e) {
-            throw new IOException("the CA that init was given cannot be used", e);
+            throw new IOException("cannot use the CA that was passed to init", e);
         }
     }
 
@@ -204,7 +204,7 @@ final class Security implements AutoCloseable {
         String refusal = certificates.adminCheck().refusal(certificate, 0);
         LeafIdentity identity = LeafIdentity.of(certificate).orElse(null);
         if (refusal != null || identity == null) {
-            String problem = refusal == null ? "the certificate is none of this cluster" : refusal;
+            String problem = refusal == null ? "the certificate does not belong to this cluster" : refusal;
             return new Caller(Caller.Kind.ANONYMOUS, "", address, problem);
         }
         Caller.Kind kind = identity.role() == CertificateRole.NODE ? Caller.Kind.NODE : Caller.Kind.ADMIN;

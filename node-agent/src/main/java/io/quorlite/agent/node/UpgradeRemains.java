@@ -19,7 +19,7 @@ final class UpgradeRemains {
     /** Registers a listener that deletes the upgrade directory when the upgrade is finalized. */
     static void endWith(Datastore store, DataFolder folder) {
         store.version().listen(() -> {
-            LOG.info("the cluster is of version {} now", store.version().current());
+            LOG.info("the cluster version is now {}", store.version().current());
             Thread deletion =
                     new Thread(() -> delete(folder.upgrade()), "upgrade-end"); // the listener's caller must not block
             deletion.setDaemon(true);
@@ -36,7 +36,7 @@ final class UpgradeRemains {
                 Files.delete(file);
             }
         } catch (IOException e) {
-            LOG.warn("cannot delete {}, which is of no use any more", directory, e);
+            LOG.warn("cannot delete the obsolete upgrade rollback files in {}", directory, e);
         }
     }
 }

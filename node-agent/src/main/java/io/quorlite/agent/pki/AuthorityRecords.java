@@ -81,7 +81,7 @@ public final class AuthorityRecords {
                         kek, Bytes.wrap(Base64.getDecoder().decode(sealedKey)), purpose(SpkiPin.of(own)));
                 return ClusterAuthority.of(own, Pem.privateKey(new String(key, StandardCharsets.UTF_8)));
             } catch (GeneralSecurityException e) {
-                throw new CertificateException("the key in pki/kek does not open the authority's key", e);
+                throw new CertificateException("cannot decrypt the CA private key with the key-encryption key in pki/kek", e);
             }
         }
 
@@ -89,7 +89,7 @@ public final class AuthorityRecords {
             try {
                 return Pem.certificates(certificate).get(0);
             } catch (CertificateException e) {
-                throw new IllegalArgumentException("the record of an authority is damaged", e);
+                throw new IllegalArgumentException("a stored CA certificate is corrupt", e);
             }
         }
     }
@@ -150,7 +150,7 @@ public final class AuthorityRecords {
     public ClusterAuthority signing(KeyEncryptionKey kek) throws CertificateException {
         return signingRecord()
                 .orElseThrow(
-                        () -> new CertificateException("this member has not learnt of the cluster's authority yet"))
+                        () -> new CertificateException("the cluster's CA has not been replicated to this node yet"))
                 .open(kek);
     }
 

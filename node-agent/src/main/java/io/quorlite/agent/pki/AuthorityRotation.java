@@ -140,18 +140,18 @@ public final class AuthorityRotation implements AutoCloseable {
      */
     public void start(@Nullable ClusterAuthority next, long clusterId, Duration keepOld)
             throws IOException, CertificateException {
-        Waits.get(records.sync(), "reading the cluster's records");
+        Waits.get(records.sync(), "reading the cluster metadata");
         SpkiPin old = new AuthorityRecords(records)
                 .signingPin()
-                .orElseThrow(() -> new IllegalStateException("this cluster has no authority"));
+                .orElseThrow(() -> new IllegalStateException("this cluster has no CA"));
         ClusterAuthority made = next == null ? ClusterAuthority.create(clusterId, clock.instant()) : next;
         if (made.pin().equals(old)) {
-            throw new IllegalArgumentException("the new authority is the old one");
+            throw new IllegalArgumentException("the new CA has the same key as the current CA");
         }
         SealingKeys.Next sealing = keys.next(believedMembers());
         if (sealing.shares() == null) {
             LOG.warn(
-                    "a member's version cannot take a new sealing key: the next authority's key is sealed with the one that all have");
+                    "a member runs a version that cannot receive a new key-encryption key, so the new CA's" + " private key is encrypted with the existing one");
         }
         long now = clock.instant().getEpochSecond();
         X509Certificate oldCa = authority(AuthorityRecords.recordName(old)).parsed();
@@ -170,10 +170,10 @@ public final class AuthorityRotation implements AutoCloseable {
                                 AuthorityRecords.recordName(made.pin()),
                                 RecordJson.write(AuthorityRecords.sealed(made, sealing.key(), State.BELIEVED)
                                         .with(sealing.shares())))));
-        if (!Waits.get(records.commit(txn), "recording the next authority")) {
-            throw new IllegalStateException("the authority is being replaced already");
+        if (!Waits.get(records.commit(txn), "storing the new CA")) {
+            throw new IllegalStateException("a CA rotation is already in progress");
         }
-        LOG.info("the authority {} is to replace {}", rotation.to(), rotation.from());
+        LOG.info("CA rotation started: {} will replace {}", rotation.to(), rotation.from());
     }
 
     /**
@@ -183,16 +183,16 @@ public final class AuthorityRotation implements AutoCloseable {
      * @throws IllegalStateException if no rotation is in progress; a completed rotation cannot be undone
      */
     public void undo() throws IOException {
-        Waits.get(records.sync(), "reading the cluster's records");
+        Waits.get(records.sync(), "reading the cluster metadata");
         SystemRecord found = records.get(RECORD)
                 .orElseThrow(() ->
-                        new IllegalStateException("no authority is being replaced; what is done cannot be undone"));
+                        new IllegalStateException("no CA rotation is in progress; a completed rotation cannot be undone"));
         Rotation rotation = RecordJson.read(found, Rotation.class);
         Rotation back = rotation.exchanged();
-        if (!Waits.get(records.commit(step(found, back, false)), "recording the way back")) {
-            throw new IllegalStateException("the rotation went on at the same time; look again");
+        if (!Waits.get(records.commit(step(found, back, false)), "reversing the CA rotation")) {
+            throw new IllegalStateException("the CA rotation advanced concurrently and was not reversed; check its status and retry");
         }
-        LOG.info("the replacement of {} by {} is undone", rotation.from(), rotation.to());
+        LOG.info("reversing the CA rotation from {} to {}", rotation.from(), rotation.to());
     }
 
     /**
@@ -246,7 +246,7 @@ public final class AuthorityRotation implements AutoCloseable {
         try {
             look();
         } catch (IOException | RuntimeException e) {
-            LOG.warn("the replacement of the authority could not go on for now", e);
+            LOG.warn("a CA rotation step failed and will be retried", e);
         }
     }
 
@@ -268,21 +268,20 @@ public final class AuthorityRotation implements AutoCloseable {
                     new SystemTxn(
                             List.of(new Condition(found.name(), found.version())),
                             List.of(new Change(RECORD, RecordJson.write(trusted)))),
-                    "all members trust " + rotation.to() + "; clients need the new files by "
-                            + Instant.ofEpochSecond(trusted.dropAfter()));
+                    "CA rotation: all members trust the new CA " + rotation.to() + "; clients need new certificate files by " + Instant.ofEpochSecond(trusted.dropAfter()));
         } else if (now < rotation.dropAfter()) {
-            LOG.debug("the old CA stays until {}", Instant.ofEpochSecond(rotation.dropAfter()));
+            LOG.debug("CA rotation: the old CA stays trusted until {}", Instant.ofEpochSecond(rotation.dropAfter()));
         } else if (rotation.phase() == Phase.BELIEVE) {
             make(
                     step(found, rotation.in(Phase.REISSUE), false),
-                    "the CA " + rotation.to() + " issues all certificates now");
+                    "CA rotation: the new CA " + rotation.to() + " now issues all certificates");
         } else {
-            make(step(found, rotation, true), "the authority " + rotation.from() + " is dropped");
+            make(step(found, rotation, true), "CA rotation finished: CA " + rotation.from() + " is no longer trusted");
         }
     }
 
     private void make(SystemTxn txn, String what) throws IOException {
-        if (Waits.get(records.commit(txn), "a step of the authority's replacement")) {
+        if (Waits.get(records.commit(txn), "advancing the CA rotation")) {
             LOG.info(what);
         }
     }
@@ -313,7 +312,7 @@ public final class AuthorityRotation implements AutoCloseable {
     private Authority authority(String name) {
         return records.get(name)
                 .map(found -> RecordJson.read(found, Authority.class))
-                .orElseThrow(() -> new IllegalStateException("the record " + name + " is not there"));
+                .orElseThrow(() -> new IllegalStateException("the system record " + name + " is missing"));
     }
 
     @Override

@@ -37,7 +37,7 @@ public final class CertificateRequests {
                     .build(new JcaContentSignerBuilder("SHA256withECDSA").build(keys.getPrivate()))
                     .getEncoded();
         } catch (OperatorCreationException | IOException e) {
-            throw new CertificateException("the request cannot be made", e);
+            throw new CertificateException("cannot create the certificate signing request", e);
         }
     }
 
@@ -49,16 +49,16 @@ public final class CertificateRequests {
      */
     public static PublicKey verifiedKey(byte[] request) throws CertificateException {
         if (request.length > BYTES_MAX) {
-            throw new CertificateException("a request of " + request.length + " bytes");
+            throw new CertificateException("the certificate signing request has " + request.length + " bytes; the limit is " + BYTES_MAX);
         }
         try {
             JcaPKCS10CertificationRequest parsed = new JcaPKCS10CertificationRequest(request);
             PublicKey key = parsed.getPublicKey();
             if (!(key instanceof ECKey ec) || ec.getParams().getOrder().bitLength() != EC_BITS) {
-                throw new CertificateException("the request's key is not an EC key of " + EC_BITS + " bits");
+                throw new CertificateException("the key in the certificate signing request is not a " + EC_BITS + "-bit EC key");
             }
             if (!parsed.isSignatureValid(new JcaContentVerifierProviderBuilder().build(key))) {
-                throw new CertificateException("the request is not signed by its key");
+                throw new CertificateException("the certificate signing request has an invalid signature");
             }
             return key;
         } catch (IOException
@@ -67,7 +67,7 @@ public final class CertificateRequests {
                 | OperatorCreationException
                 | PKCSException
                 | IllegalArgumentException e) {
-            throw new CertificateException("not a certificate request", e);
+            throw new CertificateException("the certificate signing request is malformed", e);
         }
     }
 }

@@ -44,15 +44,14 @@ public final class ClientCheck implements CertificateCheck {
     public @Nullable String refusal(X509Certificate certificate, long memberId) {
         Optional<LeafIdentity> found = LeafIdentity.of(certificate);
         if (found.isEmpty()) {
-            return "the certificate (" + certificate.getSubjectX500Principal() + ") is none of this cluster";
+            return "the certificate (" + certificate.getSubjectX500Principal() + ") does not belong to this cluster";
         }
         LeafIdentity identity = found.get();
         if (identity.clusterId() != clusterId.getAsLong()) {
-            return "the certificate is of cluster " + LeafIdentity.hex(identity.clusterId()) + ", this is cluster "
-                    + LeafIdentity.hex(clusterId.getAsLong());
+            return "the certificate belongs to cluster " + LeafIdentity.hex(identity.clusterId()) + ", but this is cluster " + LeafIdentity.hex(clusterId.getAsLong());
         }
         if (!roles.contains(identity.role())) {
-            return "a certificate for the role " + identity.role().word() + " is not enough here";
+            return "a certificate with the role " + identity.role().word() + " is not authorized on this port";
         }
         if (denyList.denies(certificate, identity)) {
             return "its certificate was revoked";

@@ -74,7 +74,7 @@ public final class ClusterAuthority {
                             extensions.createSubjectKeyIdentifier(keys.getPublic()));
             return new ClusterAuthority(sign(builder, keys.getPrivate()), keys.getPrivate());
         } catch (CertIOException | NoSuchAlgorithmException e) {
-            throw new CertificateException("the cluster's authority cannot be made", e);
+            throw new CertificateException("cannot create the cluster's CA", e);
         }
     }
 
@@ -92,13 +92,11 @@ public final class ClusterAuthority {
         }
         boolean[] usage = certificate.getKeyUsage();
         if (usage != null && !usage[KEY_CERT_SIGN]) {
-            throw new CertificateException(name + " may not sign certificates (its key usage does not say so)");
+            throw new CertificateException(name + " cannot sign certificates (its key usage lacks keyCertSign)");
         }
         if (now.isBefore(certificate.getNotBefore().toInstant())
                 || now.isAfter(certificate.getNotAfter().toInstant())) {
-            throw new CertificateException(name + " is valid from "
-                    + certificate.getNotBefore().toInstant() + " to "
-                    + certificate.getNotAfter().toInstant() + ", which is not now");
+            throw new CertificateException(name + " is expired or not yet valid: its validity period is " + certificate.getNotBefore().toInstant() + " to " + certificate.getNotAfter().toInstant());
         }
         requireStrong(name, certificate);
         ClusterAuthority authority = new ClusterAuthority(certificate, key);
@@ -111,8 +109,7 @@ public final class ClusterAuthority {
         boolean rsa = key instanceof RSAKey some && some.getModulus().bitLength() >= RSA_BITS_MIN;
         boolean ec = key instanceof ECKey some && some.getParams().getOrder().bitLength() >= EC_BITS_MIN;
         if (!rsa && !ec) {
-            throw new CertificateException(name + " has a key that is too weak or of a kind that is not known: "
-                    + "RSA with 2048 bits or more, or EC with 256 or more");
+            throw new CertificateException(name + " has a weak or unsupported key: use RSA with at least 2048 bits, or EC with at least 256 bits");
         }
     }
 
@@ -129,7 +126,7 @@ public final class ClusterAuthority {
                 throw new InvalidKeyException("the signature does not match");
             }
         } catch (GeneralSecurityException e) {
-            throw new CertificateException("the private key is not that of " + name, e);
+            throw new CertificateException("the private key does not match the certificate of " + name, e);
         }
     }
 
@@ -170,11 +167,11 @@ public final class ClusterAuthority {
             int bits = ec.getParams().getOrder().bitLength();
             return bits > 384 ? "SHA512withECDSA" : bits > 256 ? "SHA384withECDSA" : "SHA256withECDSA";
         }
-        throw new CertificateException("a key of the kind " + key.getAlgorithm() + " is not known here");
+        throw new CertificateException("unsupported key algorithm " + key.getAlgorithm() + "; use RSA or EC");
     }
 
     @Override
     public String toString() {
-        return "authority " + pin();
+        return "CA " + pin();
     }
 }

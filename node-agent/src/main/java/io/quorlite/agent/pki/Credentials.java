@@ -11,7 +11,7 @@ public record Credentials(PrivateKey key, List<X509Certificate> chain) {
         Objects.requireNonNull(key);
         chain = List.copyOf(chain);
         if (chain.isEmpty()) {
-            throw new IllegalArgumentException("a key without a certificate");
+            throw new IllegalArgumentException("the certificate chain is empty");
         }
     }
 

@@ -19,7 +19,7 @@ final class EcPoints {
     /** Derives the public key by multiplying the curve's base point by the private scalar. */
     static PublicKey publicKey(ECPrivateKey key) throws CertificateException {
         if (!key.getParams().getOrder().equals(P256.getN())) {
-            throw new CertificateException("a node's key is of the curve P-256");
+            throw new CertificateException("a node's private key must use the curve P-256");
         }
         org.bouncycastle.math.ec.ECPoint point =
                 P256.getG().multiply(key.getS()).normalize();
@@ -31,7 +31,7 @@ final class EcPoints {
                                     point.getAffineYCoord().toBigInteger()),
                             key.getParams()));
         } catch (GeneralSecurityException e) {
-            throw new CertificateException("the key has no public half", e);
+            throw new CertificateException("cannot derive the public key from the private key", e);
         }
     }
 }

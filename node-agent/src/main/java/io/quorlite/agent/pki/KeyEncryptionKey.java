@@ -16,7 +16,7 @@ public final class KeyEncryptionKey {
 
     private KeyEncryptionKey(byte[] bytes) {
         if (bytes.length != LENGTH) {
-            throw new IllegalArgumentException("a key-encryption key has 32 bytes, not " + bytes.length);
+            throw new IllegalArgumentException("a key-encryption key must have 32 bytes, not " + bytes.length);
         }
         this.bytes = bytes;
     }
@@ -37,7 +37,7 @@ public final class KeyEncryptionKey {
         try {
             return new KeyEncryptionKey(Base64.getDecoder().decode(text.strip()));
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("not a key-encryption key", e); // the message must not include the input
+            throw new IllegalArgumentException("invalid key-encryption key: expected 32 bytes in Base64", e); // the message must not include the input
         }
     }
 

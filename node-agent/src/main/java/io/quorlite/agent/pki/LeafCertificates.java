@@ -58,7 +58,7 @@ public final class LeafCertificates {
             generator.initialize(new ECGenParameterSpec("secp256r1"));
             return generator.generateKeyPair();
         } catch (NoSuchAlgorithmException | InvalidAlgorithmParameterException e) {
-            throw new IllegalStateException("this JDK has no EC P-256 keys", e);
+            throw new IllegalStateException("this JDK does not support EC P-256 keys", e);
         }
     }
 
@@ -103,7 +103,7 @@ public final class LeafCertificates {
                     .addExtension(Extension.subjectAlternativeName, false, names(identity, hosts));
             return authority.sign(builder);
         } catch (IOException | NoSuchAlgorithmException e) {
-            throw new CertificateException("the certificate cannot be made", e);
+            throw new CertificateException("cannot create the certificate", e);
         }
     }
 

@@ -31,10 +31,10 @@ public record LeafIdentity(long clusterId, CertificateRole role, long memberId, 
     public LeafIdentity {
         if (!NAME.matcher(name).matches()) {
             throw new IllegalArgumentException(
-                    "a name has 1 to 64 letters, digits, dots, hyphens or underscores, not '" + name + "'");
+                    "a name must consist of 1 to 64 letters, digits, dots, hyphens or underscores, not '" + name + "'");
         }
         if ((role == CertificateRole.NODE) != (memberId != 0)) {
-            throw new IllegalArgumentException(role.word() + " " + name + " with member id " + hex(memberId));
+            throw new IllegalArgumentException("invalid member ID " + hex(memberId) + " for " + role.word() + " " + name + ": it must be nonzero for a node and zero for other roles");
         }
     }
 
@@ -49,8 +49,7 @@ public record LeafIdentity(long clusterId, CertificateRole role, long memberId, 
             throw new Refusal(
                     ExitCode.USAGE,
                     "NAME",
-                    source + ": a name has 1 to 64 letters from a to z, digits, dots, hyphens or underscores, as"
-                            + " certificates carry it; not '" + name + "'",
+                    source + ": invalid name '" + name + "'. Names are used in certificates and must consist of 1 to 64 ASCII letters, digits," + " dots, hyphens or underscores",
                     "");
         }
     }

@@ -59,7 +59,7 @@ public final class NodeSecurity implements AutoCloseable {
             security.identity.believe(directory.authorities());
             security.show(directory
                     .credentials(CertificateRole.NODE)
-                    .orElseThrow(() -> new IOException("the node's certificate went away")));
+                    .orElseThrow(() -> new IOException("the node's certificate file was deleted while it was being loaded")));
         }
         return security;
     }
@@ -68,7 +68,7 @@ public final class NodeSecurity implements AutoCloseable {
         LeafIdentity self = LeafIdentity.of(credentials.certificate())
                 .filter(found -> found.role() == CertificateRole.NODE)
                 .orElseThrow(() -> new IOException(
-                        directory.certificatePath(CertificateRole.NODE) + " is not the certificate of a node"));
+                        directory.certificatePath(CertificateRole.NODE) + " is not a node certificate"));
         clusterId = self.clusterId();
         identity.show(credentials);
     }
@@ -143,7 +143,7 @@ public final class NodeSecurity implements AutoCloseable {
         issue(records, kek, LeafIdentity.admin(self.clusterId(), ADMIN), self, settings);
         show(issue(records, kek, self, self, settings)); // last: the node certificate marks the directory as complete
         LOG.info(
-                "cluster {} has the authority {}",
+                "cluster {} uses the CA {}",
                 LeafIdentity.hex(self.clusterId()),
                 authorities.signingPin().orElseThrow());
     }
@@ -156,7 +156,7 @@ public final class NodeSecurity implements AutoCloseable {
         String denied = DenyList.RECORDS + DenyList.MEMBER + LeafIdentity.hex(self.memberId());
         if (records.get(denied).isPresent()) {
             SystemTxn txn = new SystemTxn(List.of(), List.of(new SystemTxn.Change(denied, null)));
-            Waits.get(records.commit(txn), "believing the first member");
+            Waits.get(records.commit(txn), "lifting the first member's revocation");
         }
     }
 
@@ -191,7 +191,7 @@ public final class NodeSecurity implements AutoCloseable {
             unchanged.add(new Condition(name, 0));
         }
         changes.add(new SystemTxn.Change(name, RecordJson.write(AuthorityRecords.sealed(authority, kek, State.SIGNS))));
-        Waits.get(records.commit(new SystemTxn(unchanged, changes)), "recording the cluster's authority");
+        Waits.get(records.commit(new SystemTxn(unchanged, changes)), "storing the cluster's CA");
     }
 
     private Credentials issue(
@@ -238,7 +238,7 @@ public final class NodeSecurity implements AutoCloseable {
     public void renewNow() throws IOException, CertificateException {
         Renewal running = renewal;
         if (running == null) {
-            throw new IllegalStateException("not attached yet");
+            throw new IllegalStateException("certificate renewal has not been started; call attach first");
         }
         running.renewAll();
     }

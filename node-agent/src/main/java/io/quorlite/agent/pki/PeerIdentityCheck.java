@@ -80,27 +80,25 @@ public final class PeerIdentityCheck implements CertificateCheck {
                 : "its certificate expired at " + certificate.getNotAfter().toInstant();
         NodeCertificate newest = members.of(memberId).orElse(null);
         if (newest == null) {
-            return dates + ", and it is not known here as a member's";
+            return dates + ", and this node has no record of that member's certificate";
         }
-        return newest.isLaterThan(certificate) ? dates + ", and there is a newer one of that member" : null;
+        return newest.isLaterThan(certificate) ? dates + ", and that member has a newer certificate" : null;
     }
 
     private @Nullable String identityProblem(X509Certificate certificate, long memberId) {
         Optional<LeafIdentity> found = LeafIdentity.of(certificate);
         if (found.isEmpty()) {
-            return "its certificate (" + certificate.getSubjectX500Principal() + ") is none of a quorlite node";
+            return "its certificate (" + certificate.getSubjectX500Principal() + ") is not a Quorlite node certificate";
         }
         LeafIdentity identity = found.get();
         if (identity.clusterId() != clusterId.getAsLong()) {
-            return "its certificate is of cluster " + LeafIdentity.hex(identity.clusterId()) + ", this is cluster "
-                    + LeafIdentity.hex(clusterId.getAsLong());
+            return "its certificate belongs to cluster " + LeafIdentity.hex(identity.clusterId()) + ", but this is cluster " + LeafIdentity.hex(clusterId.getAsLong());
         }
         if (identity.role() != CertificateRole.NODE) {
-            return "its certificate is for the role " + identity.role().word() + ", only nodes are peers";
+            return "its certificate has the role " + identity.role().word() + ", but peer connections require a node certificate";
         }
         if (identity.memberId() != memberId) {
-            return "its certificate is of member " + LeafIdentity.hex(identity.memberId()) + " (" + identity.name()
-                    + "), but it says it is member " + LeafIdentity.hex(memberId);
+            return "its certificate belongs to member " + LeafIdentity.hex(identity.memberId()) + " (" + identity.name() + "), but it claims to be member " + LeafIdentity.hex(memberId);
         }
         return denyList.denies(certificate, identity) ? "its certificate was revoked" : null;
     }

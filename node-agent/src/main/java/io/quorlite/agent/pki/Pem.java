@@ -30,7 +30,7 @@ public final class Pem {
             certificates.add((X509Certificate) certificate);
         }
         if (certificates.isEmpty()) {
-            throw new CertificateException("there is no certificate in it");
+            throw new CertificateException("no certificate found in the PEM data");
         }
         return List.copyOf(certificates);
     }
@@ -52,7 +52,7 @@ public final class Pem {
         } catch (IOException | RuntimeException e) {
             throw new CertificateException("the private key cannot be read", e);
         }
-        throw new CertificateException("there is no private key in it, or it is protected by a password");
+        throw new CertificateException("no private key found in the PEM data, or the key is password-protected");
     }
 
     public static String of(List<X509Certificate> certificates) {
@@ -71,7 +71,7 @@ public final class Pem {
         try {
             return certificate.getEncoded();
         } catch (CertificateException e) {
-            throw new IllegalStateException("a certificate that was read cannot be written", e);
+            throw new IllegalStateException("cannot encode the certificate as DER", e);
         }
     }
 

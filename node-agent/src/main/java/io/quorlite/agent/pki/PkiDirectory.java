@@ -75,7 +75,7 @@ public final class PkiDirectory {
         try {
             return Pem.certificates(Files.readString(file));
         } catch (CertificateException e) {
-            throw new IOException(file + " has no certificates that can be read", e);
+            throw new IOException(file + " contains no readable certificates", e);
         }
     }
 
@@ -97,9 +97,9 @@ public final class PkiDirectory {
             List<X509Certificate> chain = Pem.certificates(Files.readString(file));
             return Optional.of(new Credentials(keyOf(role, chain.get(0).getPublicKey()), chain));
         } catch (NoSuchFileException e) {
-            throw new IOException("the key " + e.getFile() + " of " + file + " is missing", e);
+            throw new IOException("the private key " + e.getFile() + " for the certificate " + file + " is missing", e);
         } catch (CertificateException e) {
-            throw new IOException("certificate and key of " + file + " cannot be used: " + e.getMessage(), e);
+            throw new IOException("cannot load the certificate " + file + " and its key: " + e.getMessage(), e);
         }
     }
 
@@ -116,7 +116,7 @@ public final class PkiDirectory {
         }
         PrivateKey key = Pem.privateKey(Files.readString(directory.resolve(name)));
         if (!publicOf(key).equals(certified)) {
-            throw new CertificateException(name + " is not the key of the certificate");
+            throw new CertificateException("the private key " + name + " does not match the certificate");
         }
         return key;
     }
@@ -181,7 +181,7 @@ public final class PkiDirectory {
         try {
             return Files.exists(file) ? Optional.of(KeyEncryptionKey.parse(Files.readString(file))) : Optional.empty();
         } catch (IllegalArgumentException e) {
-            throw new IOException(file + " is damaged", e);
+            throw new IOException("the key-encryption key file " + file + " is corrupt", e);
         }
     }
 
@@ -239,7 +239,7 @@ public final class PkiDirectory {
                 PrivateKey key = Pem.privateKey(Files.readString(file));
                 return new KeyPair(publicOf(key), key);
             } catch (CertificateException e) {
-                throw new IOException(file + " cannot be read; remove it to try with a new key", e);
+                throw new IOException(file + " cannot be read; delete it to retry the join with a new key", e);
             }
         }
         KeyPair keys = LeafCertificates.newKeys();
@@ -260,7 +260,7 @@ public final class PkiDirectory {
     /** Derives the public key from an EC private key, because the files store only private keys. */
     private static PublicKey publicOf(PrivateKey key) throws CertificateException {
         if (!(key instanceof ECPrivateKey ec)) {
-            throw new CertificateException("a node's key is an EC key, not " + key.getAlgorithm());
+            throw new CertificateException("a node's private key must be an EC key, not " + key.getAlgorithm());
         }
         return EcPoints.publicKey(ec);
     }

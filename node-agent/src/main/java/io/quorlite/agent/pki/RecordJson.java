@@ -32,8 +32,8 @@ public final class RecordJson {
                 return value;
             }
         } catch (JsonParseException e) {
-            throw new IllegalArgumentException("the record " + systemRecord.name() + " is damaged", e);
+            throw new IllegalArgumentException("the system record " + systemRecord.name() + " is corrupt", e);
         }
-        throw new IllegalArgumentException("the record " + systemRecord.name() + " is empty");
+        throw new IllegalArgumentException("the system record " + systemRecord.name() + " is empty");
     }
 }

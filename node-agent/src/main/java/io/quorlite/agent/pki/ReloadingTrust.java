@@ -59,7 +59,7 @@ final class ReloadingTrust extends X509ExtendedTrustManager {
         Set<TrustAnchor> anchors = new HashSet<>();
         authorities.forEach(authority -> anchors.add(new TrustAnchor(authority, null)));
         if (anchors.isEmpty()) {
-            throw new CertificateException("this node has no certificate authority yet");
+            throw new CertificateException("this node has no trusted CA yet");
         }
         try {
             PKIXBuilderParameters parameters = new PKIXBuilderParameters(anchors, new X509CertSelector());
@@ -73,9 +73,9 @@ final class ReloadingTrust extends X509ExtendedTrustManager {
                 }
             }
         } catch (GeneralSecurityException e) {
-            throw new CertificateException("certificates cannot be verified", e);
+            throw new CertificateException("cannot initialize certificate verification", e);
         }
-        throw new CertificateException("this JDK has no verifier of X.509 certificates");
+        throw new CertificateException("this JDK provides no X.509 trust manager");
     }
 
     private Instant timeFor(X509Certificate[] chain) {

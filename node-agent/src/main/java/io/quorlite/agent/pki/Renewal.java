@@ -93,8 +93,7 @@ final class Renewal implements AutoCloseable {
     void start() {
         identity.shown().map(Credentials::certificate).filter(this::isOver).ifPresent(certificate -> {
             LOG.warn(
-                    "the certificate of this node expired at {}. The other members take it, and it is renewed as soon as there is a leader;"
-                            + " until then clients are refused, and so are members of versions that look at nothing but the date",
+                    "this node's certificate expired at {}. It is renewed as soon as the cluster has a" + " leader. Until then clients cannot connect; other members still accept the certificate," + " unless their version strictly enforces expiry",
                     certificate.getNotAfter().toInstant());
         });
         lookNow();
@@ -169,10 +168,10 @@ final class Renewal implements AutoCloseable {
             String failure = String.valueOf(e.getMessage());
             if (!failure.equals(failureTold)) { // log each error once, so that a long outage produces one line
                 failureTold = failure;
-                LOG.info("certificates could not be looked after and will be soon: {}", failure);
+                LOG.info("the certificate renewal check failed and will be retried: {}", failure);
             }
         } catch (CertificateException | RuntimeException e) {
-            LOG.warn("certificates could not be looked after", e);
+            LOG.warn("the certificate renewal check failed", e);
         }
         return false;
     }
@@ -182,7 +181,7 @@ final class Renewal implements AutoCloseable {
      */
     synchronized void look() throws IOException, CertificateException {
         // The local records may be stale, for example at startup, and a dropped CA must not become trusted again.
-        Waits.get(records.sync(), "reading the cluster's records");
+        Waits.get(records.sync(), "reading the cluster metadata");
         believe(authorities.believed());
         warnOfAuthority();
         Set<String> opened = keepKeys(); // before renewal: the key share is encrypted for the current certificate's key
@@ -190,7 +189,7 @@ final class Renewal implements AutoCloseable {
         tell(opened);
         List<SystemTxn.Change> forgotten = new Revocations(records, clock).forgotten();
         if (!forgotten.isEmpty()) {
-            Waits.get(records.commit(new SystemTxn(List.of(), forgotten)), "forgetting certificates that have ended");
+            Waits.get(records.commit(new SystemTxn(List.of(), forgotten)), "deleting the records of expired certificates");
         }
         if (failure != null) {
             throw failure;
@@ -198,7 +197,7 @@ final class Renewal implements AutoCloseable {
     }
 
     synchronized void renewAll() throws IOException, CertificateException {
-        Waits.get(records.sync(), "reading the cluster's records");
+        Waits.get(records.sync(), "reading the cluster metadata");
         Set<String> opened = keepKeys();
         IOException failure = renew(credentials -> true);
         tell(opened);
@@ -226,7 +225,7 @@ final class Renewal implements AutoCloseable {
                 renew(role, due);
             } catch (IOException | CertificateException e) {
                 if (failure == null) {
-                    failure = new IOException("no new " + role.word() + " certificate: " + e.getMessage(), e);
+                    failure = new IOException("cannot renew the " + role.word() + " certificate: " + e.getMessage(), e);
                 } else {
                     failure.addSuppressed(e);
                 }
@@ -243,7 +242,7 @@ final class Renewal implements AutoCloseable {
             if (Thread.currentThread().isInterrupted()) {
                 throw e; // the node is stopping; the files are not at fault
             }
-            LOG.warn("key and certificate are made anew: {}", e.getMessage());
+            LOG.warn("issuing a new key and certificate because the existing files are unusable: {}", e.getMessage());
             issueAnew(role);
             return;
         }
@@ -253,7 +252,7 @@ final class Renewal implements AutoCloseable {
             }
         } else if (due.test(credentials.get())) {
             issue(LeafIdentity.of(credentials.get().certificate())
-                    .orElseThrow(() -> new CertificateException(role.word() + ".crt was not issued here")));
+                    .orElseThrow(() -> new CertificateException(role.word() + ".crt was not issued by this cluster")));
         }
     }
 
@@ -271,7 +270,7 @@ final class Renewal implements AutoCloseable {
         if (!NodeCertificate.find(records, self.memberId()).equals(Optional.of(now))) {
             Waits.get(
                     records.commit(new SystemTxn(List.of(), List.of(now.told()))),
-                    "telling the others of the certificate");
+                    "publishing this node's certificate to the cluster");
         }
     }
 
@@ -281,7 +280,7 @@ final class Renewal implements AutoCloseable {
         }
         directory.storeAuthorities(named);
         identity.believe(named);
-        LOG.info("believes {} now", named.stream().map(SpkiPin::of).toList());
+        LOG.info("this node now trusts these CAs: {}", named.stream().map(SpkiPin::of).toList());
     }
 
     private boolean isDue(Credentials credentials) {
@@ -339,7 +338,7 @@ final class Renewal implements AutoCloseable {
         if (end.minus(AUTHORITY_WARNING).isBefore(clock.instant()) && !today.equals(authorityTold)) {
             authorityTold = today;
             LOG.warn(
-                    "the cluster's authority {} at {}, and all certificates with it; replace it: node-agent certs rotate-ca",
+                    "the cluster's CA {} at {}, and no certificate is valid after that time; rotate the CA:" + " node-agent certs rotate-ca",
                     end.isBefore(clock.instant()) ? "expired" : "expires",
                     end);
         }
@@ -399,7 +398,7 @@ final class Renewal implements AutoCloseable {
             identity.show(renewed);
         }
         LOG.info(
-                "new {} certificate for {}, valid until {}",
+                "issued a new {} certificate for {}, valid until {}",
                 holder.role().word(),
                 holder.name(),
                 renewed.certificate().getNotAfter().toInstant());
@@ -411,7 +410,7 @@ final class Renewal implements AutoCloseable {
         thread.shutdownNow();
         try {
             if (!thread.awaitTermination(CLOSE_SECONDS_MAX, TimeUnit.SECONDS)) {
-                LOG.warn("certificates are still being looked after");
+                LOG.warn("the certificate renewal thread did not stop in time");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -22,13 +22,13 @@ public record RenewalSettings(List<String> hosts, Duration lifetime, double rene
         hosts = hosts.stream().map(LeafCertificates::normalHost).distinct().toList();
         if (!(renewAt > 0 && renewAt < 1)) {
             throw new IllegalArgumentException(
-                    "certificates are renewed at a part of their life between 0 and 1, not " + renewAt);
+                    "the renewal point must be a fraction of the certificate lifetime between 0 and 1, not " + renewAt);
         }
         if (lifetime.compareTo(Duration.ofSeconds(10)) < 0) {
-            throw new IllegalArgumentException("a certificate's life of " + lifetime + " is too short");
+            throw new IllegalArgumentException("the certificate lifetime must be at least 10 seconds, not " + lifetime);
         }
         if (hosts.size() > LeafCertificates.HOSTS_MAX) {
-            throw new IllegalArgumentException(hosts.size() + " host names and addresses are too many");
+            throw new IllegalArgumentException("a certificate can have at most " + LeafCertificates.HOSTS_MAX + " host names and addresses, not " + hosts.size());
         }
     }
 

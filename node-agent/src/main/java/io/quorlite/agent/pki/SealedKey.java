@@ -41,7 +41,7 @@ final class SealedKey {
             System.arraycopy(sealed, 0, all, HEAD, sealed.length);
             return Bytes.wrap(all);
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this JDK has no AES-256-GCM", e);
+            throw new IllegalStateException("this JDK does not support AES-256-GCM", e);
         }
     }
 
@@ -53,7 +53,7 @@ final class SealedKey {
     static byte[] open(KeyEncryptionKey kek, Bytes sealed, String purpose) throws GeneralSecurityException {
         byte[] all = sealed.unsafeArray();
         if (all.length < HEAD + TAG_BITS / 8 || all[0] != VERSION) {
-            throw new GeneralSecurityException("not a sealed key of a form that this version knows");
+            throw new GeneralSecurityException("the encrypted key is truncated or has an unsupported format");
         }
         byte[] nonce = new byte[NONCE_LENGTH];
         System.arraycopy(all, 1, nonce, 0, NONCE_LENGTH);

@@ -17,7 +17,7 @@ public record SpkiPin(Bytes sha256) {
 
     public SpkiPin {
         if (sha256.length() != LENGTH) {
-            throw new IllegalArgumentException("a SHA-256 has 32 bytes, not " + sha256.length());
+            throw new IllegalArgumentException("a SHA-256 hash must have 32 bytes, not " + sha256.length());
         }
     }
 
@@ -32,7 +32,7 @@ public record SpkiPin(Bytes sha256) {
     /** Parses {@code sha256:} followed by 64 hexadecimal digits. */
     public static SpkiPin parse(String text) {
         if (!text.matches("sha256:[0-9a-fA-F]{64}")) {
-            throw new IllegalArgumentException("not sha256: and 64 hexadecimal digits: '" + text + "'");
+            throw new IllegalArgumentException("invalid CA pin '" + text + "': expected sha256: followed by 64 hexadecimal digits");
         }
         return new SpkiPin(Bytes.wrap(HexFormat.of().parseHex(text.substring(PREFIX.length()))));
     }

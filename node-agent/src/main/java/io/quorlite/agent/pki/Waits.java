@@ -25,7 +25,7 @@ final class Waits {
         } catch (ExecutionException e) {
             throw new IOException(what + " failed: " + e.getCause(), e.getCause());
         } catch (TimeoutException e) {
-            throw new IOException(what + " took more than " + MAX.toSeconds() + " s", e);
+            throw new IOException(what + " timed out after " + MAX.toSeconds() + " s", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException(what + " was interrupted", e);

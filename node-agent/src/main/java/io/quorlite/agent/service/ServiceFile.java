@@ -63,27 +63,27 @@ public record ServiceFile(Path path, String name, String content, boolean execut
                 + "Wants=network-online.target\n"
                 + "StartLimitIntervalSec=60\n"
                 + "StartLimitBurst=10\n"
-                + "# only a node that was made, by init or join: a start would begin another one\n"
+                + "# Start only after init or join; otherwise a new standalone node would be created\n"
                 + condition(folder.config())
                 + condition(root.resolve("identity"))
                 + "\n"
                 + "[Service]\n"
                 + "Type=exec\n"
                 + "User=" + user + "\n"
-                + "# what the launcher reads, such as NODE_AGENT_HEAP=2g\n"
+                + "# Launcher variables, such as NODE_AGENT_HEAP=2g\n"
                 + "EnvironmentFile=-/etc/default/" + name + "\n"
                 + (program.javaHome() == null ? "" : environment("JAVA_HOME", program.javaHome()))
                 + (program.prepared() ? "" : preparation(folder, launcher))
                 + "ExecStart=" + launcher + " run --data-dir " + unitWord(root).replace("$", "$$") + "\n"
-                + "# SIGHUP: it reads its settings again\n"
+                + "# SIGHUP reloads the configuration\n"
                 + "ExecReload=/bin/kill -HUP $MAINPID\n"
-                + "# SIGTERM: it hands over leadership and vote, then ends\n"
+                + "# On SIGTERM the node transfers leadership and its voter role, then exits\n"
                 + "KillSignal=SIGTERM\n"
                 + "KillMode=mixed\n"
                 + "TimeoutStopSec=" + STOP_SECONDS + "\n"
                 + "Restart=on-failure\n"
                 + "RestartSec=2\n"
-                + "# damaged data, another version's, and a host that does not fit, are for a person to look at\n"
+                + "# Errors such as corrupt data, a version mismatch or an unsuitable host need an operator\n"
                 + "RestartPreventExitStatus=2 5 9 10 11 13\n"
                 + "SuccessExitStatus=143\n"
                 + "LimitNOFILE=65536\n"
@@ -95,11 +95,11 @@ public record ServiceFile(Path path, String name, String content, boolean execut
                 + "NoNewPrivileges=true\n"
                 + "ProtectSystem=strict\n"
                 + (temporary
-                        ? "# what this node needs lies there\nReadWritePaths=/tmp /var/tmp\n"
+                        ? "# This node uses files in the temporary directories\nReadWritePaths=/tmp /var/tmp\n"
                         : "PrivateTmp=true\n")
                 + (isInHome(root) ? "BindPaths=" : "ReadWritePaths=") + unitWord(root) + "\n"
                 + (readOnly.isEmpty() ? "" : "BindReadOnlyPaths=" + readOnly + "\n")
-                + "# nothing is there but what this node needs\n"
+                + "# Hide home directories, except for the paths that this node needs\n"
                 + "ProtectHome=" + (needed.stream().anyMatch(ServiceFile::isInHome) ? "tmpfs" : "true") + "\n"
                 + "PrivateDevices=true\n"
                 + "ProtectKernelTunables=true\n"
@@ -140,7 +140,7 @@ public record ServiceFile(Path path, String name, String content, boolean execut
                         ? ""
                         : "export JAVA_HOME=" + assigned(program.javaHome().toString()) + "\n")
                 + "supervisor=supervise-daemon\n"
-                + "# OpenRC takes these apart as a shell does, hence quotes within quotes\n"
+                + "# OpenRC parses these values like a shell, so they are quoted twice\n"
                 + "command=" + assigned(shellWord(program.launcher())) + "\n"
                 + "command_args=" + assigned("run --data-dir " + shellWord(root)) + "\n"
                 + "command_user=\"" + user + "\"\n"
@@ -149,7 +149,7 @@ public record ServiceFile(Path path, String name, String content, boolean execut
                 + "respawn_delay=2\n"
                 + "respawn_max=10\n"
                 + "respawn_period=60\n"
-                + "# SIGTERM: it hands over leadership and vote, then ends\n"
+                + "# On SIGTERM the node transfers leadership and its voter role, then exits\n"
                 + "retry=\"TERM/" + STOP_SECONDS + "/KILL/5\"\n"
                 + "rc_ulimit=\"-n 65536\"\n"
                 + "extra_started_commands=\"reload\"\n"
@@ -160,16 +160,16 @@ public record ServiceFile(Path path, String name, String content, boolean execut
                 + "    after firewall ntp-client chronyd\n"
                 + "}\n"
                 + "\n"
-                + "# only a node that was made, by init or join: a start would begin another one\n"
+                + "# Start only after init or join; otherwise a new standalone node would be created\n"
                 + "start_pre() {\n"
                 + "    if ! [ -e " + shellWord(folder.config()) + " ] && ! [ -e " + shellWord(root.resolve("identity"))
                 + " ]; then\n"
-                + "        eerror \"There is no node yet. Make one: node-agent init, or node-agent join\"\n"
+                + "        eerror \"There is no node yet. Run node-agent init or node-agent join\"\n"
                 + "        return 1\n"
                 + "    fi\n"
                 + "}\n"
                 + "\n"
-                + "# SIGHUP: it reads its settings again\n"
+                + "# SIGHUP reloads the configuration\n"
                 + "reload() {\n"
                 + "    ebegin \"Reloading $RC_SVCNAME\"\n"
                 + "    supervise-daemon \"$RC_SVCNAME\" --signal HUP\n"
@@ -202,7 +202,7 @@ public record ServiceFile(Path path, String name, String content, boolean execut
      * uses the temporary directory.
      */
     private static String preparation(DataFolder folder, String launcher) {
-        return "# the account's home is out of reach, see ProtectHome; the first start makes the archive for those to come\n"
+        return "# ProtectHome hides the home directory, so the JVM startup cache is stored here; the first start builds it\n"
                 + environment("NODE_AGENT_CACHE", folder.cache())
                 + "ExecStartPost=-/bin/sh -c 'nice -n 19 \"$$0\" warm-up </dev/null >/dev/null 2>&1 &' "
                 + launcher + "\n";

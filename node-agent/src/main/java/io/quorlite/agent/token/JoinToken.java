@@ -1,5 +1,6 @@
 package io.quorlite.agent.token;
 
+import io.quorlite.agent.refusal.Suggestion;
 import io.quorlite.agent.pki.IpLiteral;
 import io.quorlite.agent.pki.SpkiPin;
 import io.quorlite.replication.PeerAddress;
@@ -43,14 +44,14 @@ public record JoinToken(
         pins = List.copyOf(pins);
         endpoints = endpoints.stream().map(JoinToken::normal).toList();
         if (pins.isEmpty() || pins.size() > PINS_MAX) {
-            throw new IllegalArgumentException("a token has 1 or " + PINS_MAX + " pins, not " + pins.size());
+            throw new IllegalArgumentException("a token must have 1 or " + PINS_MAX + " CA pins, not " + pins.size());
         }
         if (endpoints.isEmpty() || endpoints.size() > ENDPOINTS_MAX) {
             throw new IllegalArgumentException(
-                    "a token has 1 to " + ENDPOINTS_MAX + " endpoints, not " + endpoints.size());
+                    "a token must have 1 to " + ENDPOINTS_MAX + " endpoints, not " + endpoints.size());
         }
         if (expires.getNano() != 0 || expires.getEpochSecond() < 0 || expires.getEpochSecond() > EXPIRES_SECONDS_MAX) {
-            throw new IllegalArgumentException("a token cannot end at " + expires);
+            throw new IllegalArgumentException("invalid token expiry time: " + expires);
         }
     }
 
@@ -58,7 +59,7 @@ public record JoinToken(
         String host = IpLiteral.normal(endpoint.host());
         boolean name = IpLiteral.parse(host).isEmpty();
         if (endpoint.port() == 0 || (name && (host.length() > HOST_LENGTH_MAX || !host.matches("[a-z0-9._-]+")))) {
-            throw new IllegalArgumentException("not an address to join at: " + endpoint);
+            throw new IllegalArgumentException("invalid join endpoint: " + endpoint);
         }
         return new PeerAddress(host, endpoint.port());
     }
@@ -88,15 +89,12 @@ public record JoinToken(
             return PlainToken.parse(bare);
         }
         if (bare.toLowerCase(Locale.ROOT).matches("nat\\d+_.*")) {
-            throw new MalformedTokenException("The token is of a form that this version does not know (it begins with "
-                    + bare.substring(0, bare.indexOf('_') + 1) + ", not " + PREFIX
-                    + "). Install the version that the cluster runs.");
+            throw new MalformedTokenException("This version does not support the token's format (it begins with " + bare.substring(0, bare.indexOf('_') + 1) + ", not " + PREFIX + "). Install the version that the cluster runs.");
         }
         throw new MalformedTokenException(
                 bare.isEmpty()
                         ? "The token is empty"
-                        : "This is not a join token: one begins with " + PREFIX
-                                + ". Create one on a member: node-agent add-node");
+                        : "This is not a join token: join tokens begin with " + PREFIX + ". Create one: " + Suggestion.on("a member", "add-node"));
     }
 
     /** Returns the compact form, including the secret. Never log it. */

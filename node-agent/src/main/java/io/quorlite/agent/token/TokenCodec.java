@@ -70,24 +70,24 @@ final class TokenCodec {
         byte[] bytes = fromBase64(text);
         if (bytes.length > 0 && bytes[0] != VERSION) {
             throw new MalformedTokenException(
-                    "The token is of a form that this version does not know. Install the version that the cluster runs.");
+                    "This version does not support the token's format. Install the version that the cluster runs.");
         }
         requireWhole(text, bytes);
         int end = bytes.length - CRC_BYTES;
         if (ByteBuffer.wrap(bytes).getInt(end) != crc(bytes, end)) {
             throw new MalformedTokenException(
-                    "The token was changed on its way: its checksum does not match. Copy it again.");
+                    "The token is corrupt: its checksum does not match. Copy it again.");
         }
         try {
             return read(ByteBuffer.wrap(bytes, 0, end));
         } catch (BufferUnderflowException | IllegalArgumentException e) {
-            throw new MalformedTokenException("The token makes no sense, though its checksum matches");
+            throw new MalformedTokenException("The token's content is invalid, although its checksum matches");
         }
     }
 
     private static byte[] fromBase64(String text) {
         if (!text.matches("[A-Za-z0-9_-]*")) {
-            throw new MalformedTokenException("The token has characters in it that no token has. Copy it again.");
+            throw new MalformedTokenException("The token contains invalid characters. Copy it again.");
         }
         // Drop a single trailing character: it encodes no complete byte, and the decoder would reject it.
         String whole = text.length() % 4 == 1 ? text.substring(0, text.length() - 1) : text;
@@ -96,7 +96,7 @@ final class TokenCodec {
 
     private static void requireWhole(String text, byte[] bytes) {
         if (bytes.length < LENGTH_END) {
-            throw new MalformedTokenException("Token is incomplete: only its beginning is there");
+            throw new MalformedTokenException("Token is incomplete: it is cut off after the first few characters");
         }
         int length = ByteBuffer.wrap(bytes).getShort(1) & 0xffff;
         int characters = (length * 8 + 5) / 6;
@@ -107,7 +107,7 @@ final class TokenCodec {
         }
         if (missing != 0 || length < LENGTH_END + CRC_BYTES) {
             throw new MalformedTokenException(
-                    "The token is longer than it says, or was changed on its way. Copy it again.");
+                    "The token has extra characters or is corrupt. Copy it again.");
         }
     }
 
@@ -136,7 +136,7 @@ final class TokenCodec {
             case 4 -> IpLiteral.format(take(in, 4));
             case 6 -> IpLiteral.format(take(in, 16));
             case NAME -> new String(take(in, in.get() & 0xff), StandardCharsets.US_ASCII);
-            default -> throw new IllegalArgumentException("an address of kind " + kind);
+            default -> throw new IllegalArgumentException("unknown address type " + kind);
         };
         return new PeerAddress(host, in.getShort() & 0xffff);
     }
@@ -161,7 +161,7 @@ final class TokenCodec {
             case 1 -> Role.VOTER;
             case 2 -> Role.STANDBY;
             case 3 -> Role.SPARE;
-            default -> throw new IllegalArgumentException("a role of code " + code);
+            default -> throw new IllegalArgumentException("unknown role code " + code);
         };
     }
 

@@ -11,7 +11,7 @@ public record TokenId(int value) {
 
     public TokenId {
         if (value < 0 || value >> (DIGITS * BITS_A_DIGIT) != 0) {
-            throw new IllegalArgumentException("a token's id has 30 bits: " + value);
+            throw new IllegalArgumentException("a token ID must fit in 30 bits: " + value);
         }
     }
 
@@ -41,7 +41,7 @@ public record TokenId(int value) {
 
     private static IllegalArgumentException notAnId(String text) {
         return new IllegalArgumentException(
-                "not a token's id: '" + text + "' (six letters or digits, for example k3x9q2)");
+                "invalid token ID '" + text + "': expected six letters or digits, for example k3x9q2");
     }
 
     @Override

@@ -17,7 +17,7 @@ public final class TokenSecret {
 
     private TokenSecret(byte[] bytes) {
         if (bytes.length != LENGTH) {
-            throw new IllegalArgumentException("a token's secret has 16 bytes, not " + bytes.length);
+            throw new IllegalArgumentException("a token secret must have 16 bytes, not " + bytes.length);
         }
         this.bytes = bytes;
     }
@@ -37,7 +37,7 @@ public final class TokenSecret {
         try {
             return new TokenSecret(Base64.getUrlDecoder().decode(text));
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("not a token's secret", e); // the message must not include the input
+            throw new IllegalArgumentException("invalid token secret", e); // the message must not include the input
         }
     }
 

@@ -38,8 +38,8 @@ public final class ChangeFile {
             throw new Refusal(
                     ExitCode.CONFLICT,
                     "UNDER_WAY",
-                    "Another command changes the program of this node at the moment.",
-                    "Wait for its end; see: node-agent upgrade");
+                    "Another upgrade or rollback is in progress on this node.",
+                    "Wait for it to finish. To check its progress: node-agent upgrade");
         }
         return channel;
     }

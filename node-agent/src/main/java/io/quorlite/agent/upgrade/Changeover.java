@@ -1,5 +1,6 @@
 package io.quorlite.agent.upgrade;
 
+import io.quorlite.agent.refusal.Suggestion;
 import io.quorlite.agent.refusal.Diagnosis;
 import io.quorlite.agent.refusal.ExitCode;
 import io.quorlite.agent.refusal.Refusal;
@@ -62,7 +63,7 @@ final class Changeover {
         progress.done("stopped", "version " + change.from().version());
         if (!change.goesBack()) {
             try {
-                progress.underWay("copies the database");
+                progress.underWay("copying the database");
                 host.keepDatabase();
             } catch (IOException | Refusal e) {
                 return written(change.failed(Diagnosis.refusal(e)));
@@ -75,7 +76,7 @@ final class Changeover {
         try {
             host.start(change.to());
         } catch (IOException | Refusal e) {
-            progress.done("failed", "version " + change.to().version() + " does not serve");
+            progress.done("failed", "version " + change.to().version() + " did not become ready");
             return written(change.failed(Diagnosis.refusal(e)));
         }
         progress.done("started", "version " + change.to().version());
@@ -84,27 +85,26 @@ final class Changeover {
     }
 
     private void comeBack(Change change) throws IOException, InterruptedException {
-        String served = "serves again";
+        String served = "is serving again";
         try {
             host.start(change.from());
         } catch (IOException | Refusal e) {
             Refusal refusal = Diagnosis.refusal(e);
             if (refusal.exitCode() == ExitCode.TIMEOUT) {
                 // for example because there is no quorum; the data is not at fault
-                served = "runs again, and does not serve yet";
+                served = "is running again (not ready yet)";
             } else {
                 startOnCopy(change, refusal);
             }
         }
-        progress.done("as before", "version " + change.from().version() + " " + served);
+        progress.done("reverted", "version " + change.from().version() + " " + served);
         host.forgetDatabase();
         written(change.at(Step.TAKEN_BACK));
         Failure reason = Objects.requireNonNull(change.failure());
         throw new Refusal(
                 reason.exitCode(),
                 TAKEN_BACK,
-                "The node " + served + " with version " + change.from().version() + ": version "
-                        + change.to().version() + " did not take over. " + reason.message(),
+                "The node " + served + " with version " + change.from().version() + ", because the switch to version " + change.to().version() + " failed. " + reason.message(),
                 reason.hint());
     }
 
@@ -113,7 +113,7 @@ final class Changeover {
         if (change.goesBack() || !host.putBackDatabase()) {
             throw down(change, refusal);
         }
-        progress.done("database", "as it was; the log adds what came since");
+        progress.done("database", "restored from the pre-upgrade copy; later writes are replayed from the Raft log");
         try {
             host.start(change.from());
         } catch (IOException | Refusal again) {
@@ -126,9 +126,7 @@ final class Changeover {
         return new Refusal(
                 last.exitCode(),
                 NODE_DOWN,
-                "The node does not run. Version " + change.to().version() + ": " + first.message() + "\nVersion "
-                        + change.from().version() + ": " + last.getMessage(),
-                "The others have its data. On one of them: node-agent remove-node NAME; node-agent add-node. Then here:"
-                        + " node-agent join --reset TOKEN. Where it is the only node: node-agent restore BACKUP");
+                "The node is down: neither version could be started.\nVersion " + change.to().version() + ": " + first.message() + "\nVersion " + change.from().version() + ": " + last.getMessage(),
+                "The other nodes have the data, so replace this node: " + Suggestion.on("another node", "remove-node NAME") + "; " + Suggestion.on("another node", "add-node") + ". Then on this host: node-agent join --reset TOKEN. In a single-node cluster, restore a" + " backup instead: node-agent restore BACKUP");
     }
 }

@@ -43,8 +43,8 @@ final class Cluster {
     private static final long SETTLE_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     private static final String ANOTHER = "another node";
-    private static final String CHANGED = " is being changed";
-    private static final Optional<String> LEADS = Optional.of("this node leads, and goes last");
+    private static final String CHANGED = " is being upgraded or rolled back";
+    private static final Optional<String> LEADS = Optional.of("this node is the leader, so the followers upgrade first");
 
     private final DataFolder folder;
     private final AdminClient node;
@@ -125,7 +125,7 @@ final class Cluster {
         if (refusal.exitCode() != ExitCode.TIMEOUT && refusal.exitCode() != ExitCode.NO_LEADER) {
             throw refusal;
         }
-        return "the node is slow to answer";
+        return "the node timed out or has no leader";
     }
 
     private static Optional<String> reasonToWait(Turn turn, ClusterStatus status, String self, String version) {
@@ -147,10 +147,10 @@ final class Cluster {
             throw new Refusal(
                     ExitCode.DEGRADED,
                     "NOT_ITS_TURN",
-                    "Nothing was changed: after " + longest.toSeconds() + " s, " + reason + ".",
-                    "See: node-agent status");
+                    "Timed out after " + longest.toSeconds() + " s waiting to restart this node (" + reason + "). Nothing was changed.",
+                    "For details: node-agent status");
         }
-        progress.underWay("waits: " + reason);
+        progress.underWay("waiting: " + reason);
         TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
     }
 
@@ -166,7 +166,7 @@ final class Cluster {
             if (reason.isEmpty() || last) {
                 return;
             }
-            progress.underWay("waits: " + reason.get());
+            progress.underWay("waiting: " + reason.get());
             TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
         }
     }
@@ -226,10 +226,10 @@ final class Cluster {
                     .map(MemberStatus::name);
             if (self.equals(status.leader()) && successor.isPresent()) {
                 var unused = node.call("POST", "/v1/leader", Map.of("to", successor.get()), CALL);
-                progress.done("leadership", "goes to " + successor.get());
+                progress.done("leadership", "transferred to " + successor.get());
             }
         } catch (Refusal refusal) {
-            progress.underWay("leadership goes when the node stops: " + refusal.getMessage());
+            progress.underWay("leadership transfer failed and will be retried when the node stops: " + refusal.getMessage());
         }
     }
 

@@ -65,9 +65,8 @@ final class LocalHost implements NodeHost {
             throw new Refusal(
                     ExitCode.REFUSED_UNSAFE,
                     "NOT_ROOT",
-                    "The host's service " + service.get().name()
-                            + " starts this node; to have it start another program takes root.",
-                    "Type it again as root.");
+                    "This node runs as the system service " + service.get().name() + ", and switching the service to another version requires root.",
+                    "Run the command again as root.");
         }
     }
 
@@ -80,10 +79,8 @@ final class LocalHost implements NodeHost {
             throw new Refusal(
                     ExitCode.REFUSED_UNSAFE,
                     "SUPERVISED",
-                    "This node is started by " + supervisor.get()
-                            + ", a service that 'node-agent service install' did not make.",
-                    "Have that start " + Background.launcher().get(0)
-                            + ", and restart it while all members are well: node-agent status");
+                    "This node is managed by " + supervisor.get() + ", a service that was not created by 'node-agent service install'.",
+                    "Change that service to run " + Background.launcher().get(0) + ", then restart it while all nodes are healthy. To check their health: node-agent status");
         }
     }
 
@@ -136,14 +133,13 @@ final class LocalHost implements NodeHost {
                 process.get().onExit().join();
                 progress.done(
                         "killed",
-                        "process " + process.get().pid() + ", which had not ended after " + STOP_MAX.toSeconds()
-                                + " s");
+                        "process " + process.get().pid() + ", which had not exited after " + STOP_MAX.toSeconds() + " s");
             }
         }
     }
 
     private boolean endOf(ProcessHandle process) throws InterruptedException {
-        return background.stop(process, STOP_MAX, () -> progress.underWay("the node hands over its part and ends"));
+        return background.stop(process, STOP_MAX, () -> progress.underWay("waiting for the node to transfer its roles and exit"));
     }
 
     private Path startedFile() {
@@ -217,8 +213,7 @@ final class LocalHost implements NodeHost {
 
     private void seen(NodeStatus status) {
         if (!status.ready()) {
-            progress.underWay("waits until the node serves: "
-                    + (status.leaderId() == null ? "it knows no leader" : "it catches up"));
+            progress.underWay("waiting for the node to become ready: " + (status.leaderId() == null ? "it has no leader" : "it is catching up"));
         }
     }
 }

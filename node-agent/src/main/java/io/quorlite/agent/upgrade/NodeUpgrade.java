@@ -123,8 +123,8 @@ public final class NodeUpgrade {
                 .orElseThrow(() -> new Refusal(
                         ExitCode.UNREACHABLE,
                         "NOT_RUNNING",
-                        "The node in " + folder.root() + " does not run.",
-                        "Start it as it was, then type this again. Without a way back: node-agent start"));
+                        "The node in " + folder.root() + " is not running.",
+                        "Start it with the version that it ran before, then run this command again. Or start it" + " with this version, which leaves no rollback: node-agent start"));
     }
 
     /** Returns the interrupted change, if any. A recorded change that never stopped the node does not count. */
@@ -136,7 +136,7 @@ public final class NodeUpgrade {
     }
 
     private void finish(Change change) throws IOException, InterruptedException {
-        progress.done("goes on", "with what was interrupted");
+        progress.done("resuming", "the interrupted upgrade or rollback");
         resume(change);
     }
 
@@ -156,7 +156,7 @@ public final class NodeUpgrade {
     /** Reverts an interrupted upgrade, because the operator has requested a rollback. */
     private void comeBack(Change change) throws IOException, InterruptedException {
         try {
-            resume(change.failed(new Refusal(ExitCode.INTERRUPTED, "It was interrupted.")));
+            resume(change.failed(new Refusal(ExitCode.INTERRUPTED, "The upgrade was interrupted.")));
         } catch (Refusal refusal) {
             if (!refusal.code().equals(Changeover.TAKEN_BACK)) {
                 throw refusal;

@@ -40,9 +40,8 @@ public record Program(
             throw new Refusal(
                     ExitCode.REFUSED_UNSAFE,
                     "PROCESS_HIDDEN",
-                    "How the node was started cannot be seen (process " + pid
-                            + "), and so it could not be started again.",
-                    "Run it as the user whose node it is, or as root.");
+                    "Cannot read how the node (process " + pid + ") was started, which is needed to restart it.",
+                    "Run the command as the node's user or as root.");
         }
         return of(
                 words(process.resolve("cmdline")),
@@ -84,8 +83,8 @@ public record Program(
             throw new Refusal(
                     ExitCode.REFUSED_UNSAFE,
                     "NOT_A_NODE",
-                    "The data is used by another program than node-agent: " + line.get(0) + ".",
-                    "A store in a program of your own is upgraded with that program.");
+                    "The data directory is in use by an application other than node-agent: " + line.get(0) + ".",
+                    "To upgrade an embedded datastore, upgrade the application that embeds it.");
         }
         List<String> command = line.subList(0, main).stream()
                 .filter(word -> word.startsWith(LAUNCHER))

@@ -39,11 +39,11 @@ final class Readiness {
             return Optional.of(name + " is joining");
         }
         if (Boolean.TRUE.equals(member.copying())) {
-            return Optional.of(name + " is being sent the database");
+            return Optional.of(name + " is receiving a snapshot");
         }
         Long lag = member.lagEntries();
         return lag != null && lag > LAG_MAX
-                ? Optional.of(name + " lacks " + lag + " entries of the log")
+                ? Optional.of(name + " is lagging by " + lag + " log entries")
                 : Optional.empty();
     }
 

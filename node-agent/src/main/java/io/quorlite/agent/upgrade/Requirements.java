@@ -28,8 +28,8 @@ final class Requirements {
         }
         if (to.get().compareTo(from.get()) < 0) {
             throw skew(
-                    "The node runs version " + running.version() + ", and this is " + target.version() + ".",
-                    "To go back to what it ran before: node-agent upgrade rollback");
+                    "Cannot downgrade: the node runs version " + running.version() + ", and this binary is version " + target.version() + ".",
+                    "To return to the node's previous version: node-agent upgrade rollback");
         }
         String obstacle = to.get().obstacle(cluster);
         if (obstacle != null) {
@@ -37,7 +37,7 @@ final class Requirements {
             throw skew(
                     capitalised(obstacle) + ".",
                     unfinished
-                            ? "All nodes have that already: first end the last upgrade: node-agent upgrade finalize"
+                            ? "The previous upgrade has not been finalized. Finalize it first: node-agent upgrade finalize"
                             : "");
         }
     }
@@ -59,9 +59,8 @@ final class Requirements {
             throw new Refusal(
                     ExitCode.REFUSED_UNSAFE,
                     "REPLACED",
-                    "Version " + target.version() + " was put into the place of " + running.version()
-                            + ", which the node still runs: there would be no way back.",
-                    "Put each version into a directory of its own. Or go without a way back: node-agent restart");
+                    "Version " + target.version() + " was installed over version " + running.version() + ", which the node still runs, so a rollback would be impossible.",
+                    "Install each version in its own directory. Or upgrade without the option to roll back:" + " node-agent restart");
         }
     }
 
@@ -79,9 +78,8 @@ final class Requirements {
 
     private static Refusal isFinal(Release cluster) {
         return skew(
-                "There is no way back: the cluster is of version " + cluster
-                        + " for good, which no older program opens.",
-                "What was there before the upgrade is in its backups: node-agent backup list");
+                "Cannot roll back: the cluster is finalized at version " + cluster + ", and older versions cannot open its data.",
+                "To return to the state before the upgrade, restore a backup from that time: node-agent" + " backup list");
     }
 
     /** Returns the error that explains why the node has no version to roll back to. */
@@ -91,8 +89,7 @@ final class Requirements {
                 : new Refusal(
                         ExitCode.CONFLICT,
                         "NOT_UPGRADED",
-                        "This node was not upgraded by 'upgrade run', or went back already; it runs version "
-                                + running.version() + ".",
+                        "Nothing to roll back: this node was not upgraded with 'upgrade run', or has already been" + " rolled back. It runs version " + running.version() + ".",
                         "");
     }
 
@@ -103,8 +100,8 @@ final class Requirements {
             throw new Refusal(
                     ExitCode.CONFLICT,
                     "PROGRAM_GONE",
-                    "Version " + former.version() + " is not there any more: " + launcher + ".",
-                    "Put it there again.");
+                    "Version " + former.version() + " is needed for a rollback, but " + launcher + " is missing or not executable.",
+                    "Reinstall that version at the same path.");
         }
         List<String> line = new ArrayList<>(former.command());
         line.addAll(List.of("config", "validate", "--data-dir", folder.root().toString()));
@@ -117,8 +114,8 @@ final class Requirements {
             throw new Refusal(
                     ExitCode.USAGE,
                     "SETTINGS",
-                    "Version " + former.version() + " does not take the settings as they are now: " + words.strip(),
-                    "Take out what is new in " + folder.config() + " and config.d beside it.");
+                    "Version " + former.version() + " rejects the current configuration: " + words.strip(),
+                    "Remove the settings that this older version does not support from " + folder.config() + " and the config.d directory next to it.");
         }
     }
 }

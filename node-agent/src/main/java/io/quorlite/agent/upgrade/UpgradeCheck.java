@@ -71,16 +71,16 @@ public final class UpgradeCheck {
         String obstacle =
                 Release.of(program).map(release -> release.obstacle(cluster)).orElse(null);
         return obstacle == null
-                ? pass(VERSIONS, all + "; this is " + program)
-                : new Finding(VERSIONS, all + "; this is " + program, Verdict.REJECT, obstacle);
+                ? pass(VERSIONS, all + "; this binary is " + program)
+                : new Finding(VERSIONS, all + "; this binary is " + program, Verdict.REJECT, obstacle);
     }
 
     private static Finding members(ClusterStatus status, Predicate<String> answers) {
         Optional<String> obstacle = Readiness.obstacle(status, answers);
         return obstacle.isEmpty()
-                ? pass("members", "all are well")
+                ? pass("members", "all healthy")
                 : new Finding(
-                        "members", obstacle.get(), Verdict.WARN, "the upgrade waits for that; see: node-agent status");
+                        "members", obstacle.get(), Verdict.WARN, "the upgrade waits until this is resolved; for details: node-agent status");
     }
 
     private static Finding clients(ClusterStatus status) {
@@ -88,15 +88,14 @@ public final class UpgradeCheck {
         return pass(
                 "clients",
                 voters > 2
-                        ? "go on while one node after the other restarts"
-                        : "wait some seconds while " + (voters == 1 ? "the only voter" : "each of the two voters")
-                                + " restarts");
+                        ? "are served throughout, because nodes restart one at a time"
+                        : "must wait a few seconds while " + (voters == 1 ? "the only voter" : "each of the two voters") + " restarts");
     }
 
     private static Finding backup(ClusterStatus status) {
         BackupStatus backup = status.backup();
         if (backup == null) {
-            return pass("last backup", "this version makes none; each node's database is copied before it is changed");
+            return pass("last backup", "the running version has no scheduled backups; each node's database is copied before its upgrade");
         }
         Long age = backup.ageSeconds();
         String text = age == null ? "no scheduled backup exists yet" : backup.age() + " old";
@@ -111,10 +110,9 @@ public final class UpgradeCheck {
 
     private static Finding room(Host host) {
         long needed = host.databaseBytes() + host.databaseBytes() / 8 + SPARE_BYTES;
-        String text = Sizes.words(host.freeBytes()) + " free, a copy of the database takes "
-                + Sizes.words(host.databaseBytes());
+        String text = Sizes.words(host.freeBytes()) + " of disk space free; the rollback copy of the database needs " + Sizes.words(host.databaseBytes());
         return host.freeBytes() < needed
-                ? new Finding("room", text, Verdict.REJECT, "free " + Sizes.words(needed - host.freeBytes()))
+                ? new Finding("room", text, Verdict.REJECT, "free another " + Sizes.words(needed - host.freeBytes()) + " of disk space")
                 : pass("room", text);
     }
 
@@ -124,20 +122,20 @@ public final class UpgradeCheck {
         new TreeMap<>(host.formerDefaults()).forEach((key, value) -> {
             String now = host.defaults().get(key);
             if (now != null && !now.equals(value)) {
-                changed.add(key + " was " + shown(value) + " and is " + shown(now));
+                changed.add("the default of " + key + " changes from " + shown(value) + " to " + shown(now));
             }
         });
         return changed.isEmpty()
-                ? pass("settings", "mean what they meant")
+                ? pass("settings", "no defaults change")
                 : new Finding(
                         "settings",
                         String.join(", ", changed),
                         Verdict.WARN,
-                        "to keep one as it was: node-agent config set KEY=VALUE");
+                        "to keep an old value: node-agent config set KEY=VALUE");
     }
 
     private static String shown(String value) {
-        return value.isEmpty() ? "nothing" : value;
+        return value.isEmpty() ? "(empty)" : value;
     }
 
     private static Finding pass(String name, String value) {
