@@ -92,7 +92,7 @@ public final class ActivityLog implements AutoCloseable {
         try {
             step();
         } catch (RuntimeException e) {
-            LOG.debug("the node's activity cannot be told", e); // for example while a snapshot is being installed
+            LOG.debug("cannot sample the node's activity", e); // for example while a snapshot is being installed
         }
     }
 

@@ -108,7 +108,7 @@ record View(
         before.members.forEach((id, last) -> {
             if (!members.containsKey(id)) {
                 changes.add(
-                        new Change(Kind.MEMBER, last.name() + " is no member any more", Map.of("member", last.name())));
+                        new Change(Kind.MEMBER, last.name() + " was removed from the cluster", Map.of("member", last.name())));
             }
         });
         members.forEach((id, now) -> {
@@ -116,20 +116,20 @@ record View(
             if (last == null) {
                 changes.add(new Change(
                         Kind.MEMBER,
-                        now.name() + " joined" + (now.votes() ? " and votes" : ""),
+                        now.name() + " joined" + (now.votes() ? " as a voter" : ""),
                         Map.of("member", now.name(), "votes", now.votes())));
                 return;
             }
             if (last.contact() != Contact.LOST && now.contact() == Contact.LOST) {
                 changes.add(new Change(
-                        Kind.LOST, now.name() + " is gone: no connection to it", Map.of("member", now.name())));
+                        Kind.LOST, now.name() + " is unreachable: the connection was lost", Map.of("member", now.name())));
             } else if (last.contact() == Contact.LOST && now.contact() == Contact.THERE) {
-                changes.add(new Change(Kind.BACK, now.name() + " is back", Map.of("member", now.name())));
+                changes.add(new Change(Kind.BACK, now.name() + " is reachable again", Map.of("member", now.name())));
             }
             if (last.votes() != now.votes()) {
                 changes.add(new Change(
                         Kind.MEMBER,
-                        now.name() + (now.votes() ? " votes now" : " votes no more"),
+                        now.name() + (now.votes() ? " was promoted to voter" : " was demoted to non-voter"),
                         Map.of("member", now.name(), "votes", now.votes())));
             }
         });
@@ -139,13 +139,13 @@ record View(
         if (leaderId == 0) {
             if (before.leaderId != 0) {
                 changes.add(new Change(
-                        Kind.TROUBLE, "no leader: nothing can be written until one is elected", Map.of("term", term)));
+                        Kind.TROUBLE, "no leader: writes are unavailable until a leader is elected", Map.of("term", term)));
             }
         } else if (leaderId != before.leaderId || term != before.term) {
             Seen leader = members.get(leaderId);
             String name = leader == null ? Long.toHexString(leaderId) : leader.name();
             changes.add(new Change(
-                    Kind.LEADER, name + " was elected leader, in term " + term, Map.of("leader", name, "term", term)));
+                    Kind.LEADER, name + " was elected leader in term " + term, Map.of("leader", name, "term", term)));
         }
     }
 
@@ -160,7 +160,7 @@ record View(
             boolean more = authorities.size() > before.authorities.size();
             changes.add(new Change(
                     Kind.CERTIFICATE,
-                    more ? "another authority is believed, too" : "an authority is believed no more",
+                    more ? "a CA was added to the trusted CAs" : "a CA was removed from the trusted CAs",
                     Map.of()));
         }
     }
@@ -170,14 +170,14 @@ record View(
         if (made != null && !made.equals(before.backups.last())) {
             changes.add(new Change(
                     Kind.BACKUP,
-                    made.node() + " made a backup, of revision " + made.revision(),
+                    made.node() + " created a backup at revision " + made.revision(),
                     Map.of("member", made.node(), "revision", made.revision())));
         }
         BackupState.Failure failure = backups.failure();
         if (failure != null && !failure.equals(before.backups.failure())) {
             changes.add(new Change(
                     Kind.TROUBLE,
-                    "no backup could be made on " + failure.node() + ": " + failure.problem(),
+                    "automatic backup failed on " + failure.node() + ": " + failure.problem(),
                     Map.of("member", failure.node())));
         }
     }
@@ -190,17 +190,17 @@ record View(
         if (room != before.room) {
             Map<String, Object> facts = Map.of("diskRoom", room.name().toLowerCase(Locale.ROOT));
             switch (room) {
-                case ENOUGH -> changes.add(new Change(Kind.MENDED, "this node's disk has room again", facts));
-                case SCARCE -> changes.add(new Change(Kind.TROUBLE, "this node's disk is getting full", facts));
+                case ENOUGH -> changes.add(new Change(Kind.MENDED, "this node has enough free disk space again", facts));
+                case SCARCE -> changes.add(new Change(Kind.TROUBLE, "this node is low on disk space", facts));
                 case FULL, NONE -> changes.add(new Change(Kind.TROUBLE, "this node's disk is full", facts));
             }
         }
         alarms.stream()
                 .filter(alarm -> !before.alarms.contains(alarm))
-                .forEach(alarm -> changes.add(new Change(Kind.TROUBLE, "alarm " + alarm, Map.of("alarm", alarm))));
+                .forEach(alarm -> changes.add(new Change(Kind.TROUBLE, "alarm " + alarm + " was raised", Map.of("alarm", alarm))));
         before.alarms.stream()
                 .filter(alarm -> !alarms.contains(alarm))
                 .forEach(alarm ->
-                        changes.add(new Change(Kind.MENDED, "alarm " + alarm + " is over", Map.of("alarm", alarm))));
+                        changes.add(new Change(Kind.MENDED, "alarm " + alarm + " was cleared", Map.of("alarm", alarm))));
     }
 }

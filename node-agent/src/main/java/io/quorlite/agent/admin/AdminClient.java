@@ -37,7 +37,7 @@ public final class AdminClient {
     static final String NO_ANSWER = "NO_ANSWER";
 
     private static final String ADDRESS =
-            "--endpoint takes the admin address of a node, which has port 2382 unless it was given another.";
+            "Set --endpoint to a node's admin address (port 2382 by default).";
 
     private static final int CONNECT_MILLIS = 3_000;
 
@@ -166,7 +166,7 @@ public final class AdminClient {
     private HttpReply local(Endpoint.Local local, Duration timeout, AtomicBoolean cut, Exchange exchange)
             throws IOException {
         if (Files.notExists(local.socket())) {
-            throw notRunning("there is no socket " + local.socket());
+            throw notRunning("the admin socket " + local.socket() + " does not exist");
         }
         try (SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(local.socket()))) {
             Future<?> deadline = CUTTER.schedule(
@@ -187,7 +187,7 @@ public final class AdminClient {
 
     private HttpReply remote(Endpoint.Remote remote, Duration timeout, Exchange exchange) throws IOException {
         if (tls == null) {
-            throw new Refusal(ExitCode.IDENTITY, remote + " needs a certificate: give --cacert, --cert and --key");
+            throw new Refusal(ExitCode.IDENTITY, remote + " requires a client certificate: pass --cacert, --cert and --key");
         }
         int millis = Math.toIntExact(Math.min(timeout.toMillis(), Integer.MAX_VALUE));
         try (SSLSocket socket = Connections.open(tls, remote.address(), Math.min(CONNECT_MILLIS, millis), millis)) {
@@ -202,9 +202,8 @@ public final class AdminClient {
         return new Refusal(
                 ExitCode.TIMEOUT,
                 "TIMEOUT",
-                "No answer from " + endpoint + " within " + timeout.toMillis() / 1000.0
-                        + " s. What was asked for may have happened, or may yet.",
-                "See what is so: node-agent status");
+                "No response from " + endpoint + " within " + timeout.toMillis() / 1000.0 + " s. The outcome is unknown: the request may have taken effect, or may still do so.",
+                "Check the current state: node-agent status");
     }
 
     /**
@@ -222,9 +221,8 @@ public final class AdminClient {
         return new Refusal(
                 ExitCode.TIMEOUT,
                 NO_ANSWER,
-                "The connection to " + endpoint + " ended before it answered: " + Connections.reason(cause)
-                        + ". What was asked for may have happened, or may yet.",
-                "See what is so: node-agent status");
+                "The connection to " + endpoint + " closed before a response arrived: " + Connections.reason(cause) + ". The outcome is unknown: the request may have taken effect, or may still do so.",
+                "Check the current state: node-agent status");
     }
 
     private static boolean isReadTimeout(IOException e) {
@@ -242,7 +240,7 @@ public final class AdminClient {
 
     private Refusal unreachable(IOException e, Duration timeout) {
         if (e instanceof HttpReply.NotHttpException || isPlainText(e)) {
-            return noAgent(e instanceof SSLException ? "no TLS" : "no HTTP");
+            return noAgent(e instanceof SSLException ? "data that is not TLS" : "data that is not HTTP");
         }
         if (endpoint instanceof Endpoint.Local local && isDenied(e)) {
             return DataFolder.noAccess(local.socket());
@@ -274,8 +272,7 @@ public final class AdminClient {
         return new Refusal(
                 ExitCode.UNREACHABLE,
                 "NO_ADMIN_API",
-                "What listens at " + endpoint + " is not the admin API of a node agent: it answers with " + answer
-                        + ".",
+                "The server at " + endpoint + " is not a node agent's admin API: it responded with " + answer + ".",
                 ADDRESS);
     }
 
@@ -283,7 +280,7 @@ public final class AdminClient {
         return new Refusal(
                 ExitCode.UNREACHABLE,
                 "NOT_RUNNING",
-                "The node agent does not run here: " + why + ".",
-                "Start it with: node-agent start; or name another: --data-dir, --endpoint");
+                "The node agent is not running on this host: " + why + ".",
+                "Start it with: node-agent start; or select another node with --data-dir or --endpoint");
     }
 }

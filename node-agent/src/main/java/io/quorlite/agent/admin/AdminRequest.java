@@ -37,7 +37,7 @@ public record AdminRequest(
     public String parameter(String name) {
         String value = parameters.get(name);
         if (value == null) {
-            throw new IllegalArgumentException("the route has no variable " + name);
+            throw new IllegalArgumentException("the route has no path variable " + name);
         }
         return value;
     }
@@ -54,7 +54,7 @@ public record AdminRequest(
      */
     public <T> T body(Class<T> type) {
         if (body.isBlank()) {
-            throw new Refusal(ExitCode.USAGE, "MALFORMED", method + " " + target + " needs a body", "");
+            throw new Refusal(ExitCode.USAGE, "MALFORMED", method + " " + target + " requires a request body", "");
         }
         return Json.read(body, type);
     }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class AdminRoutes {
     private static final long PROBE_SECONDS = 10;
     private static final AdminReply NO_ANSWER =
-            new AdminReply(503, "text/plain; charset=utf-8", "no answer within " + PROBE_SECONDS + " s\n");
+            new AdminReply(503, "text/plain; charset=utf-8", "health check timed out after " + PROBE_SECONDS + " s\n");
 
     private final LocalNode node;
     private final StatusSource status;
@@ -131,8 +131,8 @@ public final class AdminRoutes {
         throw new Refusal(
                 ExitCode.USAGE,
                 "PLAIN_TEXT",
-                "This node was started in plain text, and nobody can join it.",
-                "Stop it and make it the first node of a cluster, with its data: node-agent init --data-dir DIR");
+                "This node was started without TLS, so it has no join tokens or certificates and other" + " nodes cannot join it.",
+                "Stop the node and convert it into the first node of a cluster, keeping its data:" + " node-agent init --data-dir DIR");
     }
 
     private Object config() {

@@ -85,7 +85,7 @@ public final class AdminServer implements AutoCloseable {
      */
     public void listen(Path socket) throws IOException {
         if (!Epoll.isAvailable()) {
-            LOG.warn("no admin socket: a Unix socket needs Linux's epoll, which is not available here");
+            LOG.warn("the admin socket is disabled: Unix sockets require Linux epoll, which is not available" + " on this host");
             return;
         }
         Files.deleteIfExists(socket); // stale: only the holder of the data directory lock serves it
@@ -117,7 +117,7 @@ public final class AdminServer implements AutoCloseable {
             context.init(new KeyManager[] {identity.keyManager()}, new TrustManager[] {identity.trustManager()}, null);
             return context;
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("the JDK has no TLS", e);
+            throw new IllegalStateException("cannot create a TLS context with this JDK", e);
         }
     }
 
@@ -144,7 +144,7 @@ public final class AdminServer implements AutoCloseable {
         ServerBootstrap bootstrap = new ServerBootstrap()
                 .group(loop)
                 .channel(type)
-                .handler(new AcceptLimit("callers of the admin API", CONNECTIONS_MAX))
+                .handler(new AcceptLimit("admin API clients", CONNECTIONS_MAX))
                 .childHandler(new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel channel) {

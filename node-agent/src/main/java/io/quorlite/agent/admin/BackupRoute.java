@@ -65,14 +65,14 @@ public final class BackupRoute {
             return reply;
         } catch (DatastoreException e) {
             if (e.kind() == DatastoreException.Kind.OVERLOADED) {
-                throw new Refusal(ExitCode.CONFLICT, "BACKUP_UNDER_WAY", "No backup was made: " + e.getMessage(), "");
+                throw new Refusal(ExitCode.CONFLICT, "BACKUP_UNDER_WAY", "Cannot create the backup: " + e.getMessage(), "");
             }
             if (e.kind() == DatastoreException.Kind.KEY_NOT_FOUND) {
                 throw new Refusal(
                         ExitCode.USAGE,
                         "NO_DATABASE",
-                        "No backup was made: " + e.getMessage() + ".",
-                        "node-agent sql list");
+                        "Cannot create the backup: " + e.getMessage() + ".",
+                        "List the databases: node-agent sql list");
             }
             throw e;
         }

@@ -16,15 +16,15 @@ final class BackupWarnings {
         List<Warning> all = new ArrayList<>(warnings);
         if (backup.failure() != null) {
             all.add(new Warning(
-                    "W-BACKUP-FAILED", "no backup could be made " + backup.failure() + ". " + newest(backup) + SEE));
+                    "W-BACKUP-FAILED", "automatic backup failed " + backup.failure() + ". " + newest(backup) + SEE));
         } else if (backup.isOverdue()) {
-            all.add(new Warning("W-BACKUP-OLD", "no backup was made in time. " + newest(backup) + SEE));
+            all.add(new Warning("W-BACKUP-OLD", "the automatic backup is overdue. " + newest(backup) + SEE));
         }
         return all;
     }
 
     private static String newest(BackupStatus backup) {
         String age = backup.age();
-        return age == null ? "There is none yet." : "The newest is " + age + " old.";
+        return age == null ? "No automatic backup has succeeded yet." : "The latest backup is " + age + " old.";
     }
 }

@@ -202,7 +202,7 @@ public final class Certificates {
             throw new Refusal(
                     ExitCode.REFUSED_UNSAFE,
                     "OWN_CERTIFICATE",
-                    "Refused: " + name + " would shut itself out. Ask another member, or: node-agent leave.",
+                    "Refused: " + name + " cannot revoke its own certificate, because it would lose access to the cluster. Run the" + " command on another node, or remove this node: node-agent leave.",
                     "");
         }
         try {
@@ -226,7 +226,7 @@ public final class Certificates {
     private Object shutOut(AdminRequest request) throws Exception {
         String name = request.parameter("name");
         Member member = MemberOperations.named(node.members().all(), name)
-                .orElseThrow(() -> new Refusal(ExitCode.CONFLICT, "CHANGED", name + " has just been removed.", ""));
+                .orElseThrow(() -> new Refusal(ExitCode.CONFLICT, "CHANGED", name + " was removed from the cluster during this request.", ""));
         guard.require(QuorumGuard.Action.SHUT_OUT, member, request.flag("force"));
         if (member.id() == node.store().status().replication().memberId()) {
             return leader.afterAnotherOne(request);
@@ -267,7 +267,7 @@ public final class Certificates {
                 .distinct()
                 .collect(Collectors.joining(", "));
         return new Refusal(
-                ExitCode.USAGE, "NOT_FOUND", "Nobody named '" + name + "' has a certificate. Holders: " + holders, "");
+                ExitCode.USAGE, "NOT_FOUND", "No node, client or admin named '" + name + "' has a certificate. Certificate holders: " + holders, "");
     }
 
     /**
@@ -277,7 +277,7 @@ public final class Certificates {
     private void commitAll(Supplier<List<SystemTxn.Change>> left) throws Exception {
         for (List<SystemTxn.Change> now = left.get(); !now.isEmpty(); now = left.get()) {
             List<SystemTxn.Change> some = now.subList(0, Math.min(now.size(), SystemTxn.CHANGES_MAX));
-            Steps.done(node.records().commit(new SystemTxn(List.of(), some)), "revoking");
+            Steps.done(node.records().commit(new SystemTxn(List.of(), some)), "revoking certificates");
         }
     }
 }

@@ -63,8 +63,7 @@ public record ClusterStatus(
         if (!known.isEmpty() && known.stream().allMatch(member -> isLater(member.version(), version))) {
             all.add(new Warning(
                     "W-UPGRADE",
-                    "all nodes are upgraded, and the cluster still works as version " + version
-                            + ". To use what is new, with no way back: node-agent upgrade finalize"));
+                    "all nodes are upgraded, but the cluster version is still " + version + ". To enable the new features (this cannot be undone): node-agent upgrade finalize"));
         }
         return new ClusterStatus(
                 apiVersion,

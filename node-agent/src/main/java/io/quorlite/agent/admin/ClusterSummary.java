@@ -62,9 +62,7 @@ final class ClusterSummary {
          */
         @Nullable String notYet(Instant now) {
             return now.isBefore(begin)
-                    ? "clients are refused until " + begin + ", in " + Durations.words(Duration.between(now, begin))
-                            + ": the cluster's certificates are not valid before, as this clock was ahead when they"
-                            + " were made. Replace them: node-agent certs rotate-ca"
+                    ? "clients cannot connect until " + begin + ", in " + Durations.words(Duration.between(now, begin)) + ": the cluster's certificates are not valid yet, because the clock was ahead when they" + " were issued. Replace them: node-agent certs rotate-ca"
                     : null;
         }
     }
@@ -266,7 +264,7 @@ final class ClusterSummary {
     private record Health(String state, String message) {}
 
     private static final Health BEING_REBUILT = new Health(
-            "degraded", "its data is damaged, and it is being sent the others': it votes, but serves nobody");
+            "degraded", "its data is corrupt and is being replaced by a snapshot from another node; it votes but" + " serves no requests");
 
     private static Health health(
             Known known,
@@ -286,14 +284,13 @@ final class ClusterSummary {
             if (status.alarms().contains("CORRUPT")) {
                 return new Health(
                         "degraded",
-                        "some of its data is damaged, and whoever reads that is refused. A backup has it: node-agent"
-                                + " restore FILE");
+                        "some of its data is corrupt, and reads of that data fail. Restore a backup: node-agent" + " restore FILE");
             }
             if (!status.alarms().isEmpty()) {
                 return new Health("degraded", "alarm: " + String.join(", ", status.alarms()));
             }
             if (status.leaderId() == null) {
-                return new Health("degraded", "runs, but knows no leader");
+                return new Health("degraded", "running, but has no leader");
             }
             if (isFarBehind(status)) {
                 return new Health(
@@ -309,9 +306,8 @@ final class ClusterSummary {
                 return new Health(
                         "degraded",
                         (peers > 0
-                                        ? "is being given another node's copy of SQL databases, and serves all else: "
-                                        : "SQL databases are damaged, and only a backup has them (node-agent restore"
-                                                + " FILE); all else is served: ")
+                                        ? "serves all data except these SQL databases, which are being replaced by a snapshot from" + " another node: "
+                                        : "serves all data except these corrupt SQL databases, which must be restored from a backup" + " (node-agent restore FILE): ")
                                 + String.join(", ", lacking));
             }
             List<String> roomless = status.databasesOrNone().stream()
@@ -321,12 +317,10 @@ final class ClusterSummary {
             if (!roomless.isEmpty()) {
                 return new Health(
                         "degraded",
-                        "its disk has no room for what others wrote in SQL databases; free some, and they go on by"
-                                + " themselves. Or they are suspended after an error: see its log. All else is served: "
-                                + String.join(", ", roomless));
+                        "serves all data except these SQL databases, which are suspended because its disk is full" + " (they resume automatically after space is freed) or after an error (see its log): " + String.join(", ", roomless));
             }
             if (progress != null && progress.copying()) {
-                return new Health("healthy", "is being sent the database");
+                return new Health("healthy", "receiving a snapshot");
             }
             return new Health("healthy", known(peers));
         }
@@ -338,19 +332,19 @@ final class ClusterSummary {
         if (heard) {
             return answer.failure().isEmpty()
                     ? new Health("healthy", known(peers))
-                    : new Health("degraded", "replicates, but its admin API is not reachable: " + answer.failure());
+                    : new Health("degraded", "replicating, but its admin API is not reachable: " + answer.failure());
         }
         if (!answer.failure().isEmpty()) {
             return new Health("down", "not reachable: " + answer.failure());
         }
         return leader != null && progress != null
-                ? new Health("down", "the leader does not hear of it")
-                : new Health("unknown", "it has no admin API that could be asked");
+                ? new Health("down", "not responding to the leader")
+                : new Health("unknown", "its state is unknown because it has no admin API to query");
     }
 
     private static String known(int peers) {
         return peers == 0
-                ? "Healthy, the only member"
+                ? "Healthy, single-node cluster"
                 : "Healthy with " + peers + (peers == 1 ? " known peer" : " known peers");
     }
 
@@ -374,22 +368,18 @@ final class ClusterSummary {
         if (authorityEnd.minus(AUTHORITY_WARNING).isBefore(now)) {
             warnings.add(new Warning(
                     "W-AUTHORITY",
-                    "the cluster's authority " + (authorityEnd.isBefore(now) ? "expired" : "expires") + " at "
-                            + authorityEnd + ", and all certificates with it. Replace it: node-agent certs rotate-ca"));
+                    "the cluster's CA certificate " + (authorityEnd.isBefore(now) ? "expired" : "expires") + " at " + authorityEnd + "; no certificate that it issued is valid after that. Rotate the CA: node-agent certs rotate-ca"));
         }
         for (MemberStatus member : members) {
             Duration left = left(member.certNotAfter(), now);
             if (left != null && left.isNegative()) {
                 warnings.add(new Warning(
                         "W-CERTIFICATE",
-                        "the certificate of " + member.name()
-                                + " has expired: clients do not take it, nor do members of older"
-                                + " versions. It is renewed once that node reaches a leader."));
+                        "the certificate of " + member.name() + " has expired: clients and nodes of older versions reject it. It is renewed automatically" + " when that node reaches a leader."));
             } else if (left != null && left.compareTo(CERTIFICATE_WARNING) < 0 && left.toHours() > 1) {
                 warnings.add(new Warning(
                         "W-CERTIFICATE",
-                        "the certificate of " + member.name() + " ends in " + Durations.words(left)
-                                + " and has not been renewed"));
+                        "the certificate of " + member.name() + " expires in " + Durations.words(left) + " and has not been renewed"));
             }
         }
         return warnings;
@@ -425,14 +415,11 @@ final class ClusterSummary {
         }
         for (String alarm : alarms) {
             if (alarm.endsWith(UNTIL_DISARMED)) {
-                return "the alarm " + alarm.replace(UNTIL_DISARMED, "") + " was raised: "
-                        + (alarm.startsWith("CORRUPT") ? "nothing is changed" : "only what frees space is taken")
-                        + " until it is cleared. Once its reason is gone: etcdctl alarm disarm";
+                return "the " + alarm.replace(UNTIL_DISARMED, "") + " alarm is raised: " + (alarm.startsWith("CORRUPT") ? "all writes are rejected" : "only writes that free space are accepted") + " until it is cleared. Fix the cause, then run: etcdctl alarm disarm";
             }
         }
         if (alarms.contains("NOSPACE")) {
-            return "the quota is used up: only what frees space is taken. Delete what is not needed, then compact:"
-                    + " node-agent compact; or raise storage.quotaBytes";
+            return "the storage quota is exhausted: only writes that free space are accepted. Delete" + " unneeded keys, then compact: node-agent compact; or raise storage.quotaBytes";
         }
         if (alarms.contains(HeapWarnings.ALARM)) {
             return "the key index has reached its share of the heap, so only deletions and compactions are accepted. Delete keys and"
@@ -442,11 +429,11 @@ final class ClusterSummary {
             int spare = quorum.healthy() - quorum.needed();
             String names = String.join(", ", down);
             String consequence = quorum.healthy() == quorum.voters()
-                    ? names + (down.size() == 1 ? " is" : " are") + " down; no voter is missing."
+                    ? names + (down.size() == 1 ? " is" : " are") + " down; all voters are up."
                     : spare == 0
                             ? "losing one more node stops writes."
                             : "losing " + (spare + 1) + " more voters stops writes.";
-            return consequence + " Start " + names + ", or replace it: node-agent remove-node " + down.get(0);
+            return consequence + " Start " + names + ", or remove and replace the failed node: node-agent remove-node " + down.get(0);
         }
         return members.stream()
                 .filter(member -> member.state().equals("degraded"))
@@ -466,8 +453,6 @@ final class ClusterSummary {
                 .filter(member -> member.state().equals("down"))
                 .map(member -> member.name() + " (" + member.message().replace("not reachable: ", "") + ")")
                 .collect(Collectors.joining(", "));
-        return ClusterStatus.NO_LEADER + ": " + quorum.healthy() + " of " + quorum.voters() + " voters reachable"
-                + (here.isEmpty() ? "" : " (" + here + ")") + "."
-                + (away.isEmpty() ? " An election is under way." : " Not reachable: " + away + ".");
+        return ClusterStatus.NO_LEADER + ": " + quorum.healthy() + " of " + quorum.voters() + " voters reachable" + (here.isEmpty() ? "" : " (" + here + ")") + "." + (away.isEmpty() ? " An election is in progress." : " Not reachable: " + away + ".");
     }
 }

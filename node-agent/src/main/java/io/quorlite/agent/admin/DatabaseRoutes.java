@@ -53,7 +53,7 @@ public final class DatabaseRoutes {
 
     private Object drop(AdminRequest request) throws InterruptedException {
         String name = request.parameter("name");
-        if (!Steps.done(databases.drop(name), "the database " + name + " was not dropped")) {
+        if (!Steps.done(databases.drop(name), "dropping database " + name)) {
             throw missing(name);
         }
         return new Names(databases.names());
@@ -64,18 +64,18 @@ public final class DatabaseRoutes {
         try {
             return AdminReply.file(databases.openFile(name, request.flag(STALE) ? Export.STALE : Export.WHOLE));
         } catch (DatastoreException e) {
-            String message = "No file was made: " + e.getMessage();
+            String message = "Cannot export database " + name + ": " + e.getMessage();
             throw switch (e.kind()) {
                 case KEY_NOT_FOUND -> missing(name);
                 case OVERLOADED -> new Refusal(ExitCode.CONFLICT, "EXPORT_UNDER_WAY", message, "");
                 case NO_LEADER ->
-                    new Refusal(ExitCode.NO_LEADER, "MAY_LACK_WRITES", message, "--stale takes what this node has.");
+                    new Refusal(ExitCode.NO_LEADER, "MAY_LACK_WRITES", message, "Use --stale to export this node's local data, which may lack recent writes.");
                 case CORRUPT ->
                     new Refusal(
                             ExitCode.CORRUPTION,
                             "LACKS_WRITES",
                             message,
-                            "--stale takes what this node has, where no other has more.");
+                            "If no other node has more complete data, use --stale to export this node's local data.");
                 default -> e;
             };
         }
@@ -86,7 +86,7 @@ public final class DatabaseRoutes {
         return new Refusal(
                 ExitCode.USAGE,
                 "NO_DATABASE",
-                "There is no database " + name + ".",
-                names.isEmpty() ? "There is none at all yet." : "There is: " + String.join(", ", names));
+                "Database " + name + " does not exist.",
+                names.isEmpty() ? "The cluster has no SQL databases yet." : "Existing databases: " + String.join(", ", names));
     }
 }

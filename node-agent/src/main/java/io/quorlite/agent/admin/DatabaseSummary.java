@@ -72,13 +72,12 @@ public record DatabaseSummary(String name, long sizeBytes, long lagEntries, Stri
      */
     private static String copies(List<String> without, int all) {
         return without.size() == all
-                ? "no node has all of it: restore a backup, or save what is left and drop it"
-                : String.join(", ", without.stream().sorted().toList()) + (without.size() == 1 ? " takes" : " take")
-                        + " another node's copy";
+                ? "no node has an intact replica: restore a backup, or export the remaining data and drop" + " the database"
+                : String.join(", ", without.stream().sorted().toList()) + (without.size() == 1 ? " needs" : " need") + " a snapshot from another node";
     }
 
     private static String rooms(List<String> without) {
         return String.join(", ", without.stream().sorted().toList())
-                + (without.size() == 1 ? " waits for room on its disk" : " wait for room on their disks");
+                + (without.size() == 1 ? " is waiting for free disk space" : " are waiting for free disk space");
     }
 }

@@ -1,5 +1,6 @@
 package io.quorlite.agent.admin;
 
+import io.quorlite.agent.refusal.Suggestion;
 import com.google.gson.JsonObject;
 import io.quorlite.agent.http.HttpReply;
 import io.quorlite.agent.refusal.Diagnosis;
@@ -54,7 +55,7 @@ public final class DefragRoute {
         Wish wish = wish(request);
         long seconds = wish.timeoutSeconds() == null ? 60 : wish.timeoutSeconds();
         if (seconds < 1 || seconds > SECONDS_MAX) {
-            throw malformed("timeoutSeconds is from 1 to " + SECONDS_MAX + ", not " + seconds + ".");
+            throw malformed("timeoutSeconds must be between 1 and " + SECONDS_MAX + ", not " + seconds + ".");
         }
         ReplicationStatus status = node.store().status().replication();
         if (wish.member() != null) {
@@ -73,7 +74,7 @@ public final class DefragRoute {
         }
         for (String field : request.body(JsonObject.class).keySet()) {
             if (!FIELDS.contains(field)) {
-                throw malformed("There is no '" + field + "' here. There are: member, timeoutSeconds.");
+                throw malformed("Unknown field '" + field + "' in the request. Valid fields: member, timeoutSeconds.");
             }
         }
         return request.body(Wish.class);
@@ -88,8 +89,8 @@ public final class DefragRoute {
                 .orElseThrow(() -> new Refusal(
                         ExitCode.UNREACHABLE,
                         "MEMBER_UNKNOWN",
-                        member.name() + " has not said where its admin API is; ask it itself.",
-                        "On its host: node-agent defrag"));
+                        "Cannot forward the request to " + member.name() + ": it has not published an admin API address.",
+                        "Run the command on that node's host: " + Suggestion.on(member.name(), "defrag")));
         String forwardedFor = NodeRecord.hex(self) + " " + request.caller().address();
         HttpReply reply = other.exchange(
                 request.method(), request.target(), request.body(), forwardedFor.strip(), longest.plus(GRACE));
@@ -109,7 +110,7 @@ public final class DefragRoute {
             throw new Refusal(
                     ExitCode.TIMEOUT,
                     "TIMEOUT",
-                    node.name() + " is not done after " + longest.toSeconds() + " s, and goes on.",
+                    "Defragmentation of " + node.name() + " did not finish within " + longest.toSeconds() + " s and is still running.",
                     "");
         } catch (ExecutionException e) {
             throw Diagnosis.refusal(e);

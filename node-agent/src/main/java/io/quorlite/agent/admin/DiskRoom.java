@@ -20,7 +20,7 @@ final class DiskRoom {
         NodeStatus.Disk disk = status.disk();
         return disk == null || !disk.isFull()
                 ? null
-                : "its disk is full" + (disk.room().equals("none") ? "" : " but for " + Sizes.words(disk.freeBytes()));
+                : "its disk is full" + (disk.room().equals("none") ? "" : " (" + Sizes.words(disk.freeBytes()) + " free)");
     }
 
     /** Returns a message that names the full disks and the remedy, or null if no disk is full. */
@@ -30,10 +30,7 @@ final class DiskRoom {
             return null;
         }
         String names = full.stream().map(NodeStatus::name).collect(Collectors.joining(", "));
-        return (full.size() == 1 ? "the disk of " + names + " is" : "the disks of " + names + " are")
-                + " full: only reads and what frees space are taken there. Free some room on "
-                + (full.size() == 1 ? "it" : "them")
-                + ", or delete keys and compact: node-agent compact. Writes are then taken again by themselves";
+        return (full.size() == 1 ? "the disk of " + names + " is" : "the disks of " + names + " are") + " full: " + (full.size() == 1 ? "that node accepts" : "those nodes accept") + " only reads, and writes that free space. Free disk space, or delete keys and compact:" + " node-agent compact. Writes then resume automatically";
     }
 
     /** Returns {@code warnings}, plus a warning for each member that is low on disk space. */
@@ -44,8 +41,7 @@ final class DiskRoom {
             if (disk != null) {
                 all.add(new Warning(
                         "W-DISK",
-                        "the disk of " + status.name() + " has little room left: " + Sizes.words(disk.freeBytes())
-                                + " of " + Sizes.words(disk.totalBytes()) + ". Writes are refused when it is full."));
+                        status.name() + " is low on disk space: " + Sizes.words(disk.freeBytes()) + " free of " + Sizes.words(disk.totalBytes()) + ". Writes are rejected when the disk is full."));
             }
         }
         return all;

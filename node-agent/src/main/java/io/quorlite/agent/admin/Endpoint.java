@@ -43,7 +43,6 @@ public sealed interface Endpoint {
         }
         throw new Refusal(
                 ExitCode.USAGE,
-                "--endpoint: '" + text + "' is neither unix:///path/admin.sock nor https://host:2382; plain http is not"
-                        + " served");
+                "--endpoint: '" + text + "' must have the form unix:///path/admin.sock or https://host:2382; plain HTTP is not supported");
     }
 }

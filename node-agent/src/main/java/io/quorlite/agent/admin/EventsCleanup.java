@@ -66,8 +66,7 @@ public final class EventsCleanup {
                 throw new Refusal(
                         ExitCode.USAGE,
                         "MALFORMED",
-                        "There is no '" + field + "' here, and nothing was deleted. There are: "
-                                + String.join(", ", FIELDS.stream().sorted().toList()) + ".",
+                        "Unknown field '" + field + "' in the request; no events were deleted. Valid fields: " + String.join(", ", FIELDS.stream().sorted().toList()) + ".",
                         "");
             }
         }
@@ -154,7 +153,7 @@ public final class EventsCleanup {
                     .map(lease -> store.leaseTimeToLive(lease, false))
                     .toList();
             for (CompletableFuture<LeaseStatus> answer : asked) {
-                LeaseStatus status = Steps.done(answer, "asking how long events have to live");
+                LeaseStatus status = Steps.done(answer, "reading the TTLs of the events' leases");
                 secondsLeft.put(status.id(), status.remainingSeconds());
             }
         }
@@ -185,8 +184,8 @@ public final class EventsCleanup {
             throw new Refusal(
                     e.exitCode(),
                     e.code(),
-                    e.getMessage() + " In this step " + before + " events were deleted before.",
-                    "Run it again: it deletes those that are left.");
+                    e.getMessage() + " This request deleted " + before + " events before the failure.",
+                    "Run the command again to delete the remaining events.");
         }
     }
 

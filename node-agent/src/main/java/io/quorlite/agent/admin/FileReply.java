@@ -35,7 +35,7 @@ final class FileReply {
                     .addListener(done -> close(file))
                     .addListener(ChannelFutureListener.CLOSE);
         } catch (IOException e) {
-            LOG.warn("cannot send a file", e);
+            LOG.warn("cannot send a file to an admin API client", e);
             close(file);
             var unused = ctx.close();
         }
@@ -45,7 +45,7 @@ final class FileReply {
         try {
             file.close();
         } catch (IOException e) {
-            LOG.warn("cannot close a file that was sent", e);
+            LOG.warn("cannot close a file after sending it to an admin API client", e);
         }
     }
 }

@@ -78,7 +78,7 @@ final class JoinOperations {
         try {
             return Role.valueOf(word.toUpperCase(Locale.ROOT));
         } catch (IllegalArgumentException e) {
-            throw new Refusal(ExitCode.USAGE, "a role is auto, voter, standby or spare, not " + word);
+            throw new Refusal(ExitCode.USAGE, "the role must be auto, voter, standby or spare, not " + word);
         }
     }
 
@@ -113,7 +113,7 @@ final class JoinOperations {
         try {
             id = TokenId.parse(request.parameter("id"));
         } catch (IllegalArgumentException e) {
-            throw new Refusal(ExitCode.USAGE, "'" + request.parameter("id") + "' is not a token's id such as k3x9q2");
+            throw new Refusal(ExitCode.USAGE, "'" + request.parameter("id") + "' is not a valid token ID (example: k3x9q2)");
         }
         return shown(admissions.tokens().revoke(id));
     }

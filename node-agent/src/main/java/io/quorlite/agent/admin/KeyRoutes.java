@@ -108,7 +108,7 @@ public final class KeyRoutes {
     private Object list(AdminRequest request) throws InterruptedException {
         long limit = Math.min(PAGE_KEYS_MAX, number(request, "limit", PAGE_KEYS_MAX));
         if (limit < 1) { // the store would treat it as unlimited
-            throw new Refusal(ExitCode.USAGE, "MALFORMED", "limit: 1 or more, not " + limit, "");
+            throw new Refusal(ExitCode.USAGE, "MALFORMED", "limit must be at least 1, not " + limit, "");
         }
         long asked = number(request, "revision", 0);
         return read(request, limit, () -> new RangeSink<Page>() {
@@ -154,9 +154,9 @@ public final class KeyRoutes {
     private Object value(AdminRequest request) throws InterruptedException {
         Bytes key = KeyText.parse(text(request, "key"));
         Op.Range range = Op.Range.of(KeyRange.single(key), number(request, "revision", 0), 1);
-        RangeResult result = Steps.done(store.range(range, ReadLevel.LINEARIZABLE), "the key was not read");
+        RangeResult result = Steps.done(store.range(range, ReadLevel.LINEARIZABLE), "reading the key");
         if (result.kvs().isEmpty()) {
-            throw new Refusal(ExitCode.USAGE, "NO_KEY", "There is no key '" + KeyText.of(key) + "'.", "");
+            throw new Refusal(ExitCode.USAGE, "NO_KEY", "Key '" + KeyText.of(key) + "' does not exist.", "");
         }
         KeyValue found = result.kvs().get(0);
         return new Value(
@@ -168,7 +168,7 @@ public final class KeyRoutes {
 
     private <T> T read(AdminRequest request, long limit, Supplier<RangeSink<T>> sink) throws InterruptedException {
         Op.Range range = Op.Range.of(keys(request), number(request, "revision", 0), limit);
-        return Steps.done(store.range(range, ReadLevel.LINEARIZABLE, sink), "the keys were not read");
+        return Steps.done(store.range(range, ReadLevel.LINEARIZABLE, sink), "reading keys");
     }
 
     /** Returns the range of keys that have the request's {@code prefix} and come after its {@code after} cursor. */
@@ -188,7 +188,7 @@ public final class KeyRoutes {
         try {
             return text.isEmpty() ? otherwise : Long.parseLong(text);
         } catch (NumberFormatException e) {
-            throw new Refusal(ExitCode.USAGE, "MALFORMED", name + ": '" + text + "' is no whole number", "");
+            throw new Refusal(ExitCode.USAGE, "MALFORMED", name + ": '" + text + "' is not an integer", "");
         }
     }
 }

@@ -56,7 +56,7 @@ public final class KeyRows {
      */
     private AdminReply paced(AdminRequest request, Work work) throws InterruptedException {
         if (!turn.tryAcquire(TURN_SECONDS_MAX, TimeUnit.SECONDS)) { // each waiter occupies an operator thread
-            throw new Refusal(ExitCode.UNREACHABLE, "BUSY", "Others are copying keys of this node.", "Try again.");
+            throw new Refusal(ExitCode.UNREACHABLE, "BUSY", "This node is busy exporting keys to other clients.", "Try again.");
         }
         Pace pace;
         Bytes page;
@@ -75,7 +75,7 @@ public final class KeyRows {
         long limit = Math.min(PAGE_ROWS_MAX, KeyRoutes.number(request, "limit", PAGE_ROWS_MAX));
         long compacted = store.status().compactRevision();
         if (limit < 1) { // means unlimited to the store, but here requests only the revisions
-            long revision = Steps.done(store.checkLinearizable(), "the revision was not read");
+            long revision = Steps.done(store.checkLinearizable(), "reading the current revision");
             return new KeyPage.Writer().end(revision, compacted, 0, false);
         }
         Op.Range range = Op.Range.of(KeyRoutes.keys(request), asked, limit);
@@ -98,18 +98,18 @@ public final class KeyRows {
                         return rows.end(asked > 0 ? asked : revision, compacted, 0, more);
                     }
                 }),
-                "the keys were not read");
+                "reading keys");
     }
 
     /** Rejects a future revision. Waiting for it would be pointless and would block other readers. */
     private void requireReached(long revision) throws InterruptedException {
         if (revision > store.revision()) { // this member may just be lagging
-            long newest = Steps.done(store.checkLinearizable(), "the revision was not read");
+            long newest = Steps.done(store.checkLinearizable(), "reading the current revision");
             if (revision > newest) {
                 throw new Refusal(
                         ExitCode.USAGE,
                         "FUTURE_REVISION",
-                        "Revision " + revision + " is yet to come; the newest is " + newest + ".",
+                        "Revision " + revision + " is a future revision; the current revision is " + newest + ".",
                         "");
             }
         }

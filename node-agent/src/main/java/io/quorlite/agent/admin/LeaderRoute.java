@@ -62,7 +62,7 @@ final class LeaderRoute {
                 throw new Refusal(
                         ExitCode.NO_LEADER,
                         "NO_LEADER",
-                        "No leader: nothing can be changed now.",
+                        "No leader: the cluster cannot accept changes until a leader is elected.",
                         "See: node-agent status");
             }
             TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
@@ -78,7 +78,7 @@ final class LeaderRoute {
             throw new Refusal(
                     ExitCode.NO_LEADER,
                     "LEADER_CHANGED",
-                    "The leader changed meanwhile, and nothing was done; try again.",
+                    "The leader changed during the request, and nothing was changed; try again.",
                     "");
         }
         return handOn(request, status);
@@ -111,9 +111,9 @@ final class LeaderRoute {
      * @return a status that names another member as the leader
      */
     ReplicationStatus transferLeadership(long memberId) throws InterruptedException {
-        Steps.done(node.store().transferLeadership(memberId), "handing leadership over");
+        Steps.done(node.store().transferLeadership(memberId), "transferring leadership");
         AtomicReference<ReplicationStatus> seen = new AtomicReference<>();
-        Steps.await("another member to lead", () -> {
+        Steps.await("another node to become the leader", () -> {
             ReplicationStatus status = raftStatus.get();
             seen.set(status);
             return status.leaderId() != 0 && status.leaderId() != status.memberId();
@@ -126,7 +126,7 @@ final class LeaderRoute {
                 .orElseThrow(() -> new Refusal(
                         ExitCode.UNREACHABLE,
                         "LEADER_UNKNOWN",
-                        "The leader has not said where its admin API is; ask it itself.",
-                        "See who leads: node-agent status"));
+                        "Cannot forward the request to the leader: it has not published an admin API address. Run" + " the command on the leader.",
+                        "Find the leader: node-agent status"));
     }
 }

@@ -113,7 +113,7 @@ final class MemberOperations {
     /** Cancels a pending join. Returns after the join's record is deleted and its use of the token is refunded. */
     private Object takeBack(Joining joining) throws Exception {
         newcomers.giveUp(joining.id());
-        Steps.await("its join to be taken back", () -> !newcomers.isJoining(joining.id()));
+        Steps.await("the pending join of " + joining.name() + " to be cancelled", () -> !newcomers.isJoining(joining.id()));
         return result(joining.memberId(), joining.name(), "removed");
     }
 
@@ -139,7 +139,7 @@ final class MemberOperations {
             return Role.valueOf(word);
         } catch (IllegalArgumentException e) {
             throw new Refusal(
-                    ExitCode.USAGE, "a role is voter, standby, spare or auto, not " + word.toLowerCase(Locale.ROOT));
+                    ExitCode.USAGE, "the role must be voter, standby, spare or auto, not " + word.toLowerCase(Locale.ROOT));
         }
     }
 
@@ -192,15 +192,15 @@ final class MemberOperations {
             throw new Refusal(
                     ExitCode.REFUSED_UNSAFE,
                     "NO_VOTE",
-                    "Refused: " + target.name() + " has no vote and cannot lead.",
-                    "Give it one: node-agent promote " + target.name());
+                    "Refused: " + target.name() + " is not a voter and cannot become the leader.",
+                    "Promote it first: node-agent promote " + target.name());
         }
         if (target != null && target.id() == ownId()) {
             return moved(target.name(), target.name());
         }
         if (store.members().stream().filter(member -> !member.learner()).count() < 2) {
             throw new Refusal(
-                    ExitCode.REFUSED_UNSAFE, "NO_VOTER", "Refused: there is no other voter that could lead.", "");
+                    ExitCode.REFUSED_UNSAFE, "NO_VOTER", "Refused: the cluster has no other voter to transfer leadership to.", "");
         }
         long leaderId =
                 leader.transferLeadership(target == null ? 0 : target.id()).leaderId();

@@ -26,18 +26,18 @@ final class NodeMetrics {
 
     static String text(LocalNode node, EtcdServer clients) {
         MetricsText text = new MetricsText();
-        text.gauge("quorlite_build_info", "The version that runs.").add(1, "version", node.version());
+        text.gauge("quorlite_build_info", "Always 1; the version label is the running Quorlite version.").add(1, "version", node.version());
         part(text, node);
         certificates(text, node);
         disk(text, node);
         IndexMemory index = node.store().indexMemory();
-        text.gauge("quorlite_key_index_bytes", "The estimated heap that the key index and the leases take.")
+        text.gauge("quorlite_key_index_bytes", "Estimated heap used by the key index and leases, in bytes.")
                 .add(index.usedBytes());
-        text.gauge("quorlite_key_index_limit_bytes", "The size of the key index from which puts are rejected.")
+        text.gauge("quorlite_key_index_limit_bytes", "Key index size at which puts are rejected, in bytes.")
                 .add(index.limitBytes());
-        text.gauge("quorlite_data_damaged", "Whether data of this node is damaged, and not mended yet.")
+        text.gauge("quorlite_data_damaged", "Whether this node has corrupt data that is not repaired yet.")
                 .add(node.store().counts().isDamaged());
-        text.counter("quorlite_rebuilds_total", "How often its data was damaged, and replaced by the others'.")
+        text.counter("quorlite_rebuilds_total", "Number of times this node's corrupt data was replaced by a snapshot from another node.")
                 .add(node.store().counts().rebuilds());
         databases(text, node.store().databases().status(), node.store().counts().sqlRebuilds());
         sqlQuota(text, node.store().databases());
@@ -50,22 +50,22 @@ final class NodeMetrics {
     private static void part(MetricsText text, LocalNode node) {
         ReplicationStatus group = node.store().status().replication();
         MetricsText.Metric role =
-                text.gauge("quorlite_role", "What Raft has this node do: 1 for that, 0 for the others.");
+                text.gauge("quorlite_role", "Raft role of this node: 1 for the current role, 0 for the others.");
         for (ReplicationStatus.Role one : ReplicationStatus.Role.values()) {
             role.add(one == group.role(), "role", word(one));
         }
         List<Member> members = node.members().all();
-        text.gauge("quorlite_votes", "Whether this node has a vote.")
+        text.gauge("quorlite_votes", "Whether this node is a voter.")
                 .add(members.stream().anyMatch(member -> member.id() == group.memberId() && !member.learner()));
-        text.gauge("quorlite_voters", "Nodes of the cluster that have a vote.")
+        text.gauge("quorlite_voters", "Number of voters in the cluster.")
                 .add(members.stream().filter(member -> !member.learner()).count());
-        text.gauge("quorlite_term", "Raft's term, which each election makes higher.")
+        text.gauge("quorlite_term", "Current Raft term.")
                 .add(group.term());
     }
 
     private static void certificates(MetricsText text, LocalNode node) {
         MetricsText.Metric ends =
-                text.gauge("quorlite_certificate_not_after_timestamp_seconds", "When a certificate ends, since 1970.");
+                text.gauge("quorlite_certificate_not_after_timestamp_seconds", "Expiry time of the node or CA certificate, in Unix seconds.");
         Instant own = node.certificateEnd().get();
         if (own != null) {
             ends.addSeconds(nanos(own), "certificate", "node");
@@ -79,13 +79,13 @@ final class NodeMetrics {
 
     private static void disk(MetricsText text, LocalNode node) {
         DiskStatus disk = node.store().disk();
-        text.gauge("quorlite_disk_free_bytes", "What is free on the disk of the data.")
+        text.gauge("quorlite_disk_free_bytes", "Free space on the data directory's disk, in bytes.")
                 .add(disk.freeBytes());
-        text.gauge("quorlite_disk_size_bytes", "The size of that disk.").add(disk.totalBytes());
-        text.gauge("quorlite_disk_reserve_bytes", "Room that the node keeps for when the disk is full.")
+        text.gauge("quorlite_disk_size_bytes", "Total size of the data directory's disk, in bytes.").add(disk.totalBytes());
+        text.gauge("quorlite_disk_reserve_bytes", "Disk space that the node reserves for use when the disk is full, in bytes.")
                 .add(node.store().counts().diskReserveBytes());
         MetricsText.Metric room = text.gauge(
-                "quorlite_disk_room", "How much room there is: writes are refused where it is full or none.");
+                "quorlite_disk_room", "Free disk space level: 1 for the current level, 0 for the others. Writes are rejected at" + " levels full and none.");
         for (DiskStatus.Room one : DiskStatus.Room.values()) {
             room.add(one == disk.room(), "room", word(one));
         }
@@ -96,28 +96,28 @@ final class NodeMetrics {
         if (databases.isEmpty()) {
             return;
         }
-        text.counter("quorlite_sql_rebuilds_total", "How often an SQL database was replaced by another node's copy.")
+        text.counter("quorlite_sql_rebuilds_total", "Number of times an SQL database was replaced by a snapshot from another node.")
                 .add(rebuilds);
-        MetricsText.Metric size = text.gauge("quorlite_sql_database_size_bytes", "What an SQL database takes here.");
+        MetricsText.Metric size = text.gauge("quorlite_sql_database_size_bytes", "Size of the SQL database on this node, in bytes.");
         databases.forEach(one -> size.add(one.bytes(), "database", one.name()));
         MetricsText.Metric lag = text.gauge(
-                "quorlite_sql_database_lag_entries", "Entries of the log that the database has yet to do here.");
+                "quorlite_sql_database_lag_entries", "Number of Raft log entries not yet applied to the SQL database on this node.");
         databases.forEach(one -> lag.add(one.lagEntries(), "database", one.name()));
         MetricsText.Metric lacking = text.gauge(
-                "quorlite_sql_database_needs_copy", "Whether it is not served here until it has another node's copy.");
+                "quorlite_sql_database_needs_copy", "Whether the SQL database is unavailable on this node until a snapshot from another node" + " is installed.");
         databases.forEach(one -> lacking.add(one.needsCopy(), "database", one.name()));
         MetricsText.Metric roomless = text.gauge(
                 "quorlite_sql_database_needs_room",
-                "Whether this node has paused the database, because its disk is full or after an error.");
+                "Whether this node has suspended the SQL database because of a full disk or an error.");
         databases.forEach(one -> roomless.add(one.lacksRoom(), "database", one.name()));
     }
 
     /** Adds the SQL quota metrics, if a quota is set. */
     private static void sqlQuota(MetricsText text, Databases databases) {
         if (databases.quotaBytes() > 0) {
-            text.gauge("quorlite_sql_files_bytes", "What the files of all SQL databases take, of their quota.")
+            text.gauge("quorlite_sql_files_bytes", "Total size of all SQL database files that counts against the SQL quota, in bytes.")
                     .add(databases.fileBytes());
-            text.gauge("quorlite_sql_quota_bytes", "What these may take before only what frees space is taken.")
+            text.gauge("quorlite_sql_quota_bytes", "Quota for all SQL databases, in bytes. At the quota, only writes that free space are accepted.")
                     .add(databases.quotaBytes());
         }
     }
@@ -127,53 +127,53 @@ final class NodeMetrics {
         if (backup.lastSuccess() != null && backup.sizeBytes() != null) {
             text.gauge(
                             "quorlite_backup_last_success_timestamp_seconds",
-                            "When the newest backup was made that the cluster made by itself, since 1970.")
+                            "Time of the latest successful automatic backup, in Unix seconds.")
                     .add(Instant.parse(backup.lastSuccess()).getEpochSecond());
-            text.gauge("quorlite_backup_last_size_bytes", "The size of that backup.")
+            text.gauge("quorlite_backup_last_size_bytes", "Size of the latest successful automatic backup, in bytes.")
                     .add(backup.sizeBytes());
         }
         if (backup.everySeconds() != null) {
-            text.gauge("quorlite_backup_interval_seconds", "The time from one backup to the next.")
+            text.gauge("quorlite_backup_interval_seconds", "Interval between automatic backups, in seconds.")
                     .add(backup.everySeconds());
         }
-        text.gauge("quorlite_backup_failing", "Whether the newest attempt to make a backup failed.")
+        text.gauge("quorlite_backup_failing", "Whether the latest automatic backup attempt failed.")
                 .add(backup.failure() != null);
     }
 
     private static void log(MetricsText text, LocalNode node) {
         DatastoreCounts counts = node.store().counts();
         ReplicationCounts log = counts.replication();
-        text.gauge("quorlite_log_entries", "Entries that the Raft log has.").add(log.entries());
-        text.gauge("quorlite_log_held", "Whether the log is not cut because a member has yet to come to its end.")
+        text.gauge("quorlite_log_entries", "Number of entries in the Raft log.").add(log.entries());
+        text.gauge("quorlite_log_held", "Whether Raft log compaction is postponed so that a lagging node can catch up.")
                 .add(log.isHeld());
         List<MemberProgress> progress = node.members().progress();
         if (progress.isEmpty()) {
             return; // only the leader tracks progress
         }
-        text.gauge("quorlite_copies_sending", "Members that are being sent the database; of the leader.")
+        text.gauge("quorlite_copies_sending", "Number of nodes that are being sent a snapshot. Reported by the leader only.")
                 .add(progress.stream().filter(MemberProgress::copying).count());
         long last = node.store().status().replication().lastIndex();
         MetricsText.Metric lag =
-                text.gauge("quorlite_member_lag_entries", "Entries that a member's log lacks; of the leader.");
+                text.gauge("quorlite_member_lag_entries", "Number of Raft log entries by which a node lags behind the leader. Reported by the leader only.");
         for (MemberProgress one : progress) {
             lag.add(Math.max(0, last - one.matchIndex()), "member", name(node, one.memberId()));
         }
     }
 
     private static void clients(MetricsText text, EtcdServer clients) {
-        text.gauge("quorlite_client_connections", "Connections to the etcd port over TCP.")
+        text.gauge("quorlite_client_connections", "Number of open TCP connections to the etcd client port.")
                 .add(clients.connections());
-        text.gauge("quorlite_unread_answer_bytes", "Answers that clients have yet to take.")
+        text.gauge("quorlite_unread_answer_bytes", "Size of buffered responses that clients have not read yet, in bytes.")
                 .add(clients.unreadBytes());
-        text.gauge("quorlite_unread_event_bytes", "Events that wait for the clients of watches.")
+        text.gauge("quorlite_unread_event_bytes", "Size of watch events queued for clients, in bytes.")
                 .add(clients.queuedWatchBytes());
         if (clients.calls().listener() instanceof Traces traces) {
-            text.counter("quorlite_trace_spans_total", "Calls that were traced, and what became of that.")
+            text.counter("quorlite_trace_spans_total", "Number of trace spans, by outcome: sent to the collector or dropped.")
                     .add(traces.sent(), "outcome", "sent")
                     .add(traces.dropped(), "outcome", "dropped");
         }
         ClientLimits limits = clients.clientLimits();
-        text.gauge("quorlite_client_limit_bytes", "How many bytes of answers and events may wait for all clients.")
+        text.gauge("quorlite_client_limit_bytes", "Limit on buffered responses (answers) and on queued watch events (events) over all" + " clients, in bytes.")
                 .add(limits.answerBytesMax(), "of", "answers")
                 .add(limits.watchBytesMax(), "of", "events");
     }

@@ -25,8 +25,7 @@ final class OlderNode {
         return new Refusal(
                 ExitCode.VERSION_SKEW,
                 "OLDER_NODE",
-                "The node " + (here ? "that runs here" : "at " + endpoint)
-                        + " is of an older version, which cannot do that.",
-                here ? "Have it run this version: node-agent restart" : "Upgrade it first.");
+                "The node " + (here ? "on this host" : "at " + endpoint) + " runs an older version that does not support this operation.",
+                here ? "Restart the node with this version: node-agent restart" : "Upgrade that node first.");
     }
 }

@@ -26,13 +26,13 @@ final class RefusalLog {
         lines++;
         String brief =
                 request.length() <= REQUEST_LENGTH_MAX ? request : request.substring(0, REQUEST_LENGTH_MAX) + "…";
-        log.accept(brief + " from " + from + " refused: " + problem);
+        log.accept("admin request " + brief + " from " + from + " rejected: " + problem);
     }
 
     /** Logs the number of suppressed lines and resets the counters. Must be called once a minute. */
     synchronized void minuteIsOver() {
         if (untold > 0) {
-            log.accept(untold + " more requests were refused within the last minute");
+            log.accept(untold + " more admin requests were rejected in the last minute");
         }
         lines = 0;
         untold = 0;

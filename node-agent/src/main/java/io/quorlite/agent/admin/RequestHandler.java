@@ -58,7 +58,7 @@ final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> 
                             ? refused(
                                     ExitCode.USAGE,
                                     "TOO_LONG",
-                                    "the request is too long; it may be a key that it names")
+                                    "the request line or headers are too long; a key in the URL may be the cause")
                             : refused(ExitCode.USAGE, "MALFORMED", "not an HTTP request"),
                     false);
             return;
@@ -71,13 +71,13 @@ final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> 
         }
         AdminRequest request = request(ctx.channel(), http, uri, match);
         if (ForeignPage.wantsChange(request.method(), http.headers())) {
-            answer(ctx, forbidden(request, "another site's page asked for it", ""), false);
+            answer(ctx, forbidden(request, "cross-site requests from a browser may not make changes", ""), false);
             return;
         }
         if (!request.caller().may(match.route().access())) {
             String shown = request.caller().problem();
-            String problem = shown.isEmpty() ? "no certificate was shown" : shown;
-            answer(ctx, forbidden(request, problem, " It takes the certificate of an admin."), keepAlive);
+            String problem = shown.isEmpty() ? "no client certificate was presented" : shown;
+            answer(ctx, forbidden(request, problem, " This request requires an admin certificate."), keepAlive);
             return;
         }
         ctx.channel().config().setAutoRead(false);
@@ -142,7 +142,7 @@ final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> 
                 : AdminReply.json(
                         405,
                         Json.write(new ErrorReply(
-                                "Error", "METHOD", ExitCode.USAGE.number(), path + " takes " + allowed, null)));
+                                "Error", "METHOD", ExitCode.USAGE.number(), "method not allowed: " + path + " supports " + allowed, null)));
     }
 
     private AdminReply forbidden(AdminRequest request, String problem, String advice) {
@@ -181,7 +181,7 @@ final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> 
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        LOG.debug("admin connection closed", cause);
+        LOG.debug("closing an admin API connection after an error", cause);
         var unused = ctx.close();
     }
 }

@@ -54,7 +54,7 @@ public final class RestoreRoute {
     private Object plan(AdminRequest request) {
         BackupFacts backup = request.body(BackupFacts.class);
         if (backup.bytes() <= 0 || backup.revision() <= 0) {
-            throw new Refusal(ExitCode.USAGE, "MALFORMED", "What the backup is was not said as a whole.", "");
+            throw new Refusal(ExitCode.USAGE, "MALFORMED", "The restore plan request must include the backup's size (bytes) and revision, both" + " greater than 0.", "");
         }
         try {
             return store.planRestore(backup, options(request));
@@ -111,7 +111,7 @@ public final class RestoreRoute {
 
     private static void requireClient(Path file) {
         if (Files.notExists(file)) {
-            throw new Refusal(ExitCode.INTERRUPTED, "CLIENT_GONE", "Nothing was restored: the client is gone.", "");
+            throw new Refusal(ExitCode.INTERRUPTED, "CLIENT_GONE", "The restore was cancelled because the client disconnected; nothing was restored.", "");
         }
     }
 
@@ -127,7 +127,7 @@ public final class RestoreRoute {
                         ExitCode.TIMEOUT,
                         "OUTCOME_UNKNOWN",
                         "It is not known whether the backup was restored: " + e.getMessage() + ".",
-                        "See what is so: node-agent status");
+                        "Check the current state: node-agent status");
             default -> throw e;
         };
     }

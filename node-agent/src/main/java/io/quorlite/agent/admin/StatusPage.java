@@ -54,7 +54,7 @@ public final class StatusPage {
         try {
             return Long.parseLong(values.get(0));
         } catch (NumberFormatException e) {
-            throw new Refusal(ExitCode.USAGE, "after is the number of a step, not '" + values.get(0) + "'");
+            throw new Refusal(ExitCode.USAGE, "the query parameter 'after' must be an integer step number, not '" + values.get(0) + "'");
         }
     }
 
@@ -72,7 +72,7 @@ public final class StatusPage {
         String file = path.equals(PATH) ? "ui.html" : path.substring(1);
         try (InputStream in = StatusPage.class.getResourceAsStream(file)) {
             if (in == null) {
-                throw new IOException(file + " is not in this build");
+                throw new IOException("the resource " + file + " is missing from this build");
             }
             return Optional.of(new Part(type, new String(in.readAllBytes(), StandardCharsets.UTF_8)));
         }

@@ -210,7 +210,7 @@ public final class StatusSource implements AutoCloseable {
                     } catch (SocketTimeoutException e) {
                         return ClusterSummary.Answer.failed("timeout");
                     } catch (IOException e) {
-                        return ClusterSummary.Answer.failed("nothing listens at " + address);
+                        return ClusterSummary.Answer.failed("cannot connect to " + address);
                     }
                 },
                 callers);

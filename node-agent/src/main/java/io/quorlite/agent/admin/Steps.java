@@ -38,7 +38,7 @@ final class Steps {
             throw new Refusal(
                     ExitCode.TIMEOUT,
                     "TIMEOUT",
-                    "Waited " + CHANGE.toSeconds() + " s in vain for " + what + ".",
+                    "Timed out after " + CHANGE.toSeconds() + " s waiting for " + what + ".",
                     "See: node-agent status");
         }
     }
@@ -50,7 +50,7 @@ final class Steps {
             throw new Refusal(
                     ExitCode.TIMEOUT,
                     "TIMEOUT",
-                    what + " was not done after " + CHANGE.toSeconds() + " s, and may be done yet.",
+                    "Timed out after " + CHANGE.toSeconds() + " s while " + what + "; the operation may still complete.",
                     "See: node-agent status");
         } catch (ExecutionException e) {
             throw refusal(Diagnosis.unwrap(e), what);

@@ -15,7 +15,7 @@ final class ThreadDump {
         StringBuilder text = new StringBuilder();
         long[] deadlocked = threads.findDeadlockedThreads();
         if (deadlocked != null) {
-            text.append(deadlocked.length + " threads wait for each other, and always will\n\n");
+            text.append("Deadlock detected: " + deadlocked.length + " threads are waiting for each other\n\n");
         }
         for (ThreadInfo thread : threads.dumpAllThreads(true, true)) {
             append(text, thread);
@@ -27,8 +27,7 @@ final class ThreadDump {
         text.append('"' + thread.getThreadName() + "\" " + thread.getThreadState());
         LockInfo lock = thread.getLockInfo();
         if (lock != null) {
-            text.append(" on " + lock
-                    + (thread.getLockOwnerName() == null ? "" : " of \"" + thread.getLockOwnerName() + '"'));
+            text.append(" on " + lock + (thread.getLockOwnerName() == null ? "" : " owned by \"" + thread.getLockOwnerName() + '"'));
         }
         text.append('\n');
         StackTraceElement[] frames = thread.getStackTrace();

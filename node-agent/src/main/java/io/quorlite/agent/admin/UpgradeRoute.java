@@ -40,14 +40,14 @@ public final class UpgradeRoute {
             throw new Refusal(
                     ExitCode.CONFLICT,
                     "JOINING",
-                    String.join(", ", joining) + " is joining, and may be of an older version.",
-                    "Try again when it has joined or given up; see: node-agent status");
+                    "Cannot finalize the upgrade while nodes are joining, because they may run an older version: " + String.join(", ", joining) + ".",
+                    "Try again after the join has completed or was cancelled; see: node-agent status");
         }
         try {
             node.store().finalizeUpgrade().get(SECONDS_MAX, TimeUnit.SECONDS);
         } catch (TimeoutException e) {
             throw new Refusal(
-                    ExitCode.TIMEOUT, "TIMEOUT", "No end within " + SECONDS_MAX + " s.", "See: node-agent upgrade");
+                    ExitCode.TIMEOUT, "TIMEOUT", "Finalizing the upgrade timed out after " + SECONDS_MAX + " s; it may still complete.", "See: node-agent upgrade");
         } catch (ExecutionException e) {
             throw refusal(e);
         }
@@ -61,8 +61,8 @@ public final class UpgradeRoute {
             return new Refusal(
                     ExitCode.VERSION_SKEW,
                     "NOT_ALL_UPGRADED",
-                    "Nothing was changed: " + e.getMessage() + ".",
-                    "Upgrade it, start it, or remove it if it is gone; see: node-agent status");
+                    "The upgrade was not finalized: " + e.getMessage() + ".",
+                    "Upgrade or start that node, or remove it if it is permanently lost; see: node-agent status");
         }
         return Diagnosis.refusal(failure);
     }

@@ -61,7 +61,7 @@ final class Uploads {
                 channel.close();
                 Files.deleteIfExists(file);
             } catch (IOException e) {
-                LOG.warn("cannot remove {}, which a client has sent", file, e);
+                LOG.warn("cannot delete the uploaded file {}", file, e);
             }
             taken.set(false);
         }
@@ -75,14 +75,14 @@ final class Uploads {
      */
     Upload begin(long bytes) throws IOException {
         if (bytes <= 0) {
-            throw new Refusal(ExitCode.USAGE, "MALFORMED", "No file was sent with it, or one of unknown length.", "");
+            throw new Refusal(ExitCode.USAGE, "MALFORMED", "The upload is empty or has no Content-Length header.", "");
         }
         DatabaseCopies.requireRoom(bytes, directory);
         if (!taken.compareAndSet(false, true)) {
             throw new Refusal(
                     ExitCode.CONFLICT,
                     "UPLOAD_UNDER_WAY",
-                    "Another file is being sent to this node.",
+                    "Another upload to this node is in progress.",
                     "Try again later.");
         }
         try {
@@ -97,7 +97,7 @@ final class Uploads {
     Path fileOf(AdminRequest request) {
         String name = request.body();
         if (!name.matches("upload-[0-9a-f-]{36}")) {
-            throw new Refusal(ExitCode.USAGE, "MALFORMED", request.target() + " takes a file", "");
+            throw new Refusal(ExitCode.USAGE, "MALFORMED", request.target() + " requires a file upload", "");
         }
         return directory.resolve(name);
     }

@@ -41,7 +41,7 @@ final class Comparison {
                     boolean more = wanted.next();
                     count++;
                     if (more != found.next() || more && !Rows.areEqual(Rows.read(wanted), Rows.read(found))) {
-                        throw differs(table, "from row " + count + " on");
+                        throw differs(table, "at row " + count);
                     }
                     if (!more) {
                         break;
@@ -54,7 +54,7 @@ final class Comparison {
         }
         String length = lengthOf(table);
         if (!Objects.equals(source.text(length), target.text(length))) {
-            throw differs(table, "in texts that are no UTF-8");
+            throw differs(table, "in TEXT values that are not valid UTF-8");
         }
         progress.compared(table.name(), count - 1);
     }
@@ -75,7 +75,7 @@ final class Comparison {
         return new Refusal(
                 ExitCode.CORRUPTION,
                 "DIFFERENT",
-                "The table " + table.name() + " is not the file's " + where + ".",
-                "Does somebody else write to the database?");
+                "Verification failed: table " + table.name() + " differs from the source file " + where + ".",
+                "Check whether another client is writing to the database.");
     }
 }

@@ -64,9 +64,8 @@ final class FileReader {
             throw new Refusal(
                     ExitCode.NO_SPACE,
                     "NO_ROOM",
-                    "The " + bytes + " bytes of " + file
-                            + " are copied first, as programs may write to it, and would fill the disk for that.",
-                    "To have the copy elsewhere, set SQLITE_TMPDIR to a folder.");
+                    "Not enough free disk space for a temporary copy of " + file + " (" + bytes + " bytes). The file is copied first because applications may write to it.",
+                    "Set SQLITE_TMPDIR to a directory with more free space.");
         }
     }
 
@@ -91,7 +90,7 @@ final class FileReader {
             // The driver reports a failure to open the file but not later failures, which leave the copy empty.
             if (code != SQLiteErrorCode.SQLITE_OK.code || pages > 0 && pages(copy) == 0) {
                 throw new SQLException(
-                        "it could not be copied; does a program write to it all the time, or is the disk full?");
+                        "making a temporary copy failed; an application may be writing to the file continuously," + " or the disk may be full");
             }
             whole = true;
             return copy;

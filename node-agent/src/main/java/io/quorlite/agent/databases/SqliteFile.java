@@ -61,7 +61,7 @@ public final class SqliteFile implements AutoCloseable {
      */
     public static SqliteFile open(Path file, LongPredicate room) {
         if (!Files.isRegularFile(file)) {
-            throw new Refusal(ExitCode.USAGE, "NO_FILE", "There is no file " + file + ".", "");
+            throw new Refusal(ExitCode.USAGE, "NO_FILE", "File " + file + " does not exist or is not a regular file.", "");
         }
         SqliteFile opened = null;
         boolean sound = false;
@@ -76,7 +76,7 @@ public final class SqliteFile implements AutoCloseable {
                     ExitCode.CORRUPTION,
                     "UNREADABLE",
                     file + " cannot be read: " + e.getMessage() + ".",
-                    "Where it is a copy, its -wal belongs to it. Run this as the user whose file it is, or as root.");
+                    "If the file is a copy, copy its -wal file too. Run the command as the file's owner or as root.");
         } finally {
             if (opened != null && !sound) {
                 opened.close();
@@ -91,17 +91,16 @@ public final class SqliteFile implements AutoCloseable {
             throw new Refusal(
                     ExitCode.CORRUPTION,
                     "DAMAGED",
-                    file + " is damaged: " + e.getMessage(),
-                    "sqlite3 FILE .recover saves what it can.");
+                    file + " is corrupt: " + e.getMessage(),
+                    "To salvage the readable data, run: sqlite3 FILE .recover");
         }
         String table = text("PRAGMA foreign_key_check");
         if (table != null) {
             throw new Refusal(
                     ExitCode.CORRUPTION,
                     "FOREIGN_KEYS",
-                    "The table " + table + " of " + file + " has rows that refer to rows which are not there.",
-                    "A database of the cluster keeps foreign keys. 'PRAGMA foreign_key_check' lists those rows: delete or"
-                            + " mend them, in a copy of the file if need be.");
+                    "Table " + table + " in " + file + " violates a foreign key: some rows reference rows that do not exist.",
+                    "Cluster databases enforce foreign keys. List the rows with 'PRAGMA foreign_key_check'," + " then delete or fix them, in a copy of the file if necessary.");
         }
     }
 
@@ -219,8 +218,8 @@ public final class SqliteFile implements AutoCloseable {
             throw new Refusal(
                     ExitCode.USAGE,
                     "NO_CONTENT",
-                    "The table " + name + " indexes texts that it does not keep, so that it cannot be copied.",
-                    "Drop it in a copy of the file, and make it anew in the database.");
+                    "Table " + name + " is a contentless full-text index and cannot be copied, because it does not store the" + " indexed text.",
+                    "Drop the table in a copy of the file, import that copy, and recreate the table in the database.");
         }
         return true;
     }

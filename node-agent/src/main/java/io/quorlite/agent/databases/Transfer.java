@@ -80,8 +80,8 @@ public final class Transfer implements AutoCloseable {
                 throw new Refusal(
                         ExitCode.CONFLICT,
                         "NOT_EMPTY",
-                        "The database has a table " + table + " already; nothing was changed.",
-                        "Give another name, or drop that one first.");
+                        "The target database is not empty: it already contains " + table + ". Nothing was changed.",
+                        "Choose another database name, or drop the existing database first.");
             }
         } catch (SQLException e) {
             throw SqlRefusal.of(e);
@@ -159,9 +159,8 @@ public final class Transfer implements AutoCloseable {
             throw new Refusal(
                     ExitCode.USAGE,
                     "TOO_LARGE",
-                    "Row " + number + " of the table " + table.name() + " has " + bytes + " bytes, and a row has up to "
-                            + ROW_BYTES_MAX + ".",
-                    "Keep such values elsewhere, or in several rows.");
+                    "Row " + number + " of table " + table.name() + " is too large: " + bytes + " bytes, and the limit is " + ROW_BYTES_MAX + ".",
+                    "Store large values outside the database, or split them across several rows.");
         }
     }
 

@@ -29,7 +29,7 @@ public record HttpReply(int status, String body) {
         private static final long serialVersionUID = 1;
 
         NotHttpException() {
-            super("the answer is not HTTP");
+            super("the response is not HTTP");
         }
     }
 
@@ -219,11 +219,11 @@ public record HttpReply(int status, String body) {
             return new HttpReply(status, "");
         }
         if (length < 0 || length > BODY_BYTES_MAX) {
-            throw new IOException("the answer has no length that fits: " + length);
+            throw new IOException("the response's Content-Length is missing or exceeds " + BODY_BYTES_MAX + " bytes: " + length);
         }
         byte[] body = in.readNBytes((int) length);
         if (body.length < length) {
-            throw new EOFException("the answer broke off");
+            throw new EOFException("the response body is truncated");
         }
         return new HttpReply(status, new String(body, StandardCharsets.UTF_8));
     }
@@ -235,7 +235,7 @@ public record HttpReply(int status, String body) {
             int next = in.read();
             if (next < 0 || head.size() > HEAD_BYTES_MAX) {
                 throw new EOFException(
-                        head.size() == 0 ? "connection closed without an answer" : "the answer broke off");
+                        head.size() == 0 ? "connection closed without a response" : "the response headers are truncated or too long");
             }
             head.write(next);
             if (head.size() <= START.length() && next != START.charAt(head.size() - 1)) {

@@ -34,7 +34,7 @@ public final class Json {
         try {
             T value = GSON.fromJson(text, type);
             if (value == null) {
-                throw malformed("nothing was sent");
+                throw malformed("the body is empty or null");
             }
             return value;
         } catch (JsonParseException e) {
@@ -43,6 +43,6 @@ public final class Json {
     }
 
     private static Refusal malformed(String problem) {
-        return new Refusal(ExitCode.USAGE, "MALFORMED", "not the JSON that was expected: " + problem, "");
+        return new Refusal(ExitCode.USAGE, "MALFORMED", "invalid or unexpected JSON: " + problem, "");
     }
 }

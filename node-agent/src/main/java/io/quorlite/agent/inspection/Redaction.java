@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
  * other software wrote to a log, such as a full command line.
  */
 final class Redaction {
-    private static final String LEFT_OUT = "[left out]";
+    private static final String LEFT_OUT = "[redacted]";
 
     /** A private key in PEM, also one whose end is missing. */
     private static final Pattern KEY = Pattern.compile(

@@ -27,7 +27,7 @@ final class TarWriter implements AutoCloseable {
 
     private byte[] header(String name, int length) {
         if (name.length() > NAME_LENGTH_MAX) {
-            throw new IllegalArgumentException("too long a name: " + name);
+            throw new IllegalArgumentException("the tar entry name is longer than " + NAME_LENGTH_MAX + " characters: " + name);
         }
         byte[] header = new byte[BLOCK];
         put(header, 0, name);

@@ -42,9 +42,9 @@ public record ScrapeConfiguration(
      */
     public String text(String rules) {
         StringBuilder text = new StringBuilder("# " + ExportedFile.MARK + "\n")
-                .append("# To begin with: prometheus --config.file=THIS_FILE\n")
+                .append("# To start a new Prometheus: prometheus --config.file=THIS_FILE\n")
                 .append(
-                        "# For a Prometheus that is there: copy the job, and the line of rules, into its configuration.\n")
+                        "# For an existing Prometheus: copy the scrape job and the rule_files entry into its" + " configuration.\n")
                 .append("global: {scrape_interval: 15s, evaluation_interval: 15s}\n")
                 .append("rule_files: [" + quoted(rules) + "]\n")
                 .append("scrape_configs:\n")
@@ -52,7 +52,7 @@ public record ScrapeConfiguration(
         if (tls != null) {
             text.append("    scheme: https\n")
                     .append(
-                            "    # Prometheus's account must be able to read them. Who has the key may operate the cluster.\n")
+                            "    # The Prometheus user must be able to read these files. The key grants admin access" + " to the cluster.\n")
                     .append("    tls_config:\n")
                     .append("      ca_file: " + quoted(tls.authority()) + "\n")
                     .append("      cert_file: " + quoted(tls.certificate()) + "\n")

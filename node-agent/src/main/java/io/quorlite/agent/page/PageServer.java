@@ -78,8 +78,8 @@ public final class PageServer implements AutoCloseable {
             throw new Refusal(
                     ExitCode.USAGE,
                     "PORT",
-                    "The page cannot be served on " + HOST + ":" + port + ": " + e.getMessage() + ".",
-                    "Give another --port, or none: one that is free is found.");
+                    "Cannot serve the status page on " + HOST + ":" + port + ": " + e.getMessage() + ".",
+                    "Choose another --port, or omit it to use any free port.");
         }
     }
 
@@ -136,10 +136,10 @@ public final class PageServer implements AutoCloseable {
     private Answer answer(HttpExchange exchange) throws IOException {
         String host = exchange.getRequestHeaders().getFirst("Host");
         if (host == null || !OWN_NAME.matcher(host).matches()) {
-            return forbidden("this page is not served under the name that it was asked for by");
+            return forbidden("the Host header must be 127.0.0.1, localhost or [::1]");
         }
         if (!exchange.getRequestMethod().equals("GET")) {
-            return Answer.refused(405, new Refusal(ExitCode.USAGE, "METHOD", "this page only looks: GET", ""));
+            return Answer.refused(405, new Refusal(ExitCode.USAGE, "METHOD", "the status page is read-only and accepts only GET requests", ""));
         }
         String path = exchange.getRequestURI().getPath();
         if (START.contains(path)) {
@@ -154,7 +154,7 @@ public final class PageServer implements AutoCloseable {
             return Answer.refused(404, new Refusal(ExitCode.USAGE, "NOT_FOUND", "there is no " + path, ""));
         }
         if (!hasKey(exchange)) {
-            return forbidden("open the page by the whole address that the command printed which serves it now");
+            return forbidden("the access key is missing or wrong; open the full URL that the running 'ui' command" + " printed, including the part after #");
         }
         return Answer.json(node.apply(asked));
     }

@@ -60,13 +60,13 @@ final class CsvImport {
                 }
             }
             if (names.size() != 2 || names.get(0).startsWith("--")) {
-                throw new Refusal(ExitCode.USAGE, "Type: .import [--skip N] [--no-header] FILE TABLE");
+                throw new Refusal(ExitCode.USAGE, "Usage: .import [--skip N] [--no-header] FILE TABLE");
             }
             String file = names.get(0);
             Path path =
                     file.startsWith("~/") ? Path.of(System.getProperty("user.home"), file.substring(2)) : Path.of(file);
             if (!Files.isRegularFile(path)) {
-                throw new Refusal(ExitCode.USAGE, "NO_FILE", "There is no file " + path + ".", "");
+                throw new Refusal(ExitCode.USAGE, "NO_FILE", "File " + path + " does not exist or is not a regular file.", "");
             }
             return new Wish(path, names.get(1), skip, header);
         }
@@ -228,9 +228,7 @@ final class CsvImport {
                 send(insert, wish);
             }
         }
-        return (count == 1 ? "1 row" : count + " rows") + " into " + wish.table
-                + (shorter == 0 ? "" : ", " + shorter + " of them with fewer cells than columns")
-                + ": " + String.join(", ", columns);
+        return "Imported " + (count == 1 ? "1 row" : count + " rows") + " into " + wish.table + (shorter == 0 ? "" : ", " + shorter + " of them with fewer cells than columns") + ": " + String.join(", ", columns);
     }
 
     private void send(PreparedStatement insert, Wish wish) throws SQLException {
@@ -262,9 +260,8 @@ final class CsvImport {
             throw new Refusal(
                     ExitCode.USAGE,
                     "CSV",
-                    "Line " + header.line() + " of the file names the columns, and has no name for number "
-                            + (unnamed + 1) + ".",
-                    "Where names come later: .import --skip N; where there are none: .import --no-header");
+                    "The CSV header in line " + header.line() + " has no name for column " + (unnamed + 1) + ".",
+                    "If the header is on a later line, use .import --skip N; if the file has no header, use" + " .import --no-header");
         }
         return names;
     }
@@ -288,9 +285,8 @@ final class CsvImport {
                 throw new Refusal(
                         ExitCode.USAGE,
                         "CSV",
-                        "The file has a column '" + CellText.visible(column, false) + "', and " + table
-                                + " has none of that name.",
-                        table + " has: " + String.join(", ", known));
+                        "The CSV file has a column '" + CellText.visible(column, false) + "' that does not exist in table " + table + ".",
+                        "Columns of " + table + ": " + String.join(", ", known));
             }
         }
     }
@@ -309,9 +305,8 @@ final class CsvImport {
                 throw new Refusal(
                         ExitCode.USAGE,
                         "CSV",
-                        "Line " + row.line() + " of the file has " + cells.size() + " cells, and line " + header
-                                + " names " + columns.size() + (columns.size() == 1 ? " column." : " columns."),
-                        "Where a title stands above the names: .import --skip N");
+                        "Line " + row.line() + " of the CSV file has " + cells.size() + " cells, but line " + header + " defines " + columns.size() + (columns.size() == 1 ? " column." : " columns."),
+                        "If title lines precede the header, skip them with .import --skip N");
             }
         }
         int chars = 0;

@@ -69,7 +69,7 @@ final class CsvReader {
         while (true) {
             int c = in.read();
             if (c == END) {
-                throw refusal(start, "a quote (\") is opened and not closed");
+                throw refusal(start, "unclosed quote (\")");
             }
             if (c == '"') {
                 int next = in.read();
@@ -91,14 +91,14 @@ final class CsvReader {
         if (c != separator && !isEnd(c)) {
             throw refusal(
                     line,
-                    "there is text behind a closing quote (\"); inside of a cell in quotes, a quote is written twice");
+                    "unexpected text after a closing quote (\"); to include a quote in a quoted cell, write it twice");
         }
         return c;
     }
 
     private static void append(StringBuilder cell, int c, int start) {
         if (cell.length() >= CELL_CHARS_MAX) {
-            throw refusal(start, "a cell has more than " + CELL_CHARS_MAX + " characters: is a quote (\") not closed?");
+            throw refusal(start, "a cell is longer than " + CELL_CHARS_MAX + " characters; check for an unclosed quote (\")");
         }
         cell.append((char) c);
     }
@@ -118,6 +118,6 @@ final class CsvReader {
     }
 
     private static Refusal refusal(int line, String problem) {
-        return new Refusal(ExitCode.USAGE, "CSV", "line " + line + " of the file: " + problem, "");
+        return new Refusal(ExitCode.USAGE, "CSV", "line " + line + " of the CSV file: " + problem, "");
     }
 }

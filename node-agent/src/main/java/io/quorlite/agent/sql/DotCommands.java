@@ -26,13 +26,13 @@ final class DotCommands {
         this.settings = settings;
         add("help", "", "lists these commands", arguments -> help());
         add("tables", "", "lists tables and views", arguments -> String.join("\n", catalog.tables()));
-        add("schema", "[TABLE]", "shows how tables were made", this::schema);
-        add("mode", "[MODE]", "writes results as table, csv, json or line", this::mode);
-        add("headers", "on|off", "puts columns' names first, or not", this::headers);
-        add("width", "N", "cuts a table's cells after N characters; 0: never", this::width);
-        add("import", "FILE TABLE", "puts the rows of a CSV file into a table", csvImport::run);
+        add("schema", "[TABLE]", "shows the CREATE statements", this::schema);
+        add("mode", "[MODE]", "sets the output format: table, csv, json or line", this::mode);
+        add("headers", "on|off", "shows or hides column names", this::headers);
+        add("width", "N", "truncates table cells to N characters; 0 for no limit", this::width);
+        add("import", "FILE TABLE", "imports a CSV file into a table", csvImport::run);
         commands.addAll(database.commands());
-        add("quit", "", "ends this, as Ctrl-D does", arguments -> {
+        add("quit", "", "exits the shell (or press Ctrl-D)", arguments -> {
             over = true;
             return "";
         });
@@ -73,7 +73,7 @@ final class DotCommands {
                 return command.action().run(words.subList(1, words.size()));
             }
         }
-        throw new Refusal(ExitCode.USAGE, "NO_COMMAND", "There is no command " + words.get(0) + ".", "See: .help");
+        throw new Refusal(ExitCode.USAGE, "NO_COMMAND", "Unknown command " + words.get(0) + ".", "See: .help");
     }
 
     /** Splits a line into words, honouring quotes and ignoring trailing semicolons. */
@@ -92,7 +92,7 @@ final class DotCommands {
                         command -> command.name().length() + command.arguments().length())
                 .max()
                 .orElse(0);
-        StringBuilder text = new StringBuilder("A statement ends with a semicolon, and may go over several lines.");
+        StringBuilder text = new StringBuilder("A statement ends with a semicolon and may span several lines.");
         for (DotCommand command : commands) {
             String typed = command.name() + " " + command.arguments();
             text.append("\n.")
@@ -107,7 +107,7 @@ final class DotCommands {
         String table = arguments.isEmpty() ? "" : arguments.get(0);
         List<String> statements = catalog.schema(table);
         if (statements.isEmpty() && !table.isEmpty()) {
-            throw new Refusal(ExitCode.USAGE, "NO_TABLE", "There is no table " + table + ".", "See: .tables");
+            throw new Refusal(ExitCode.USAGE, "NO_TABLE", "Table " + table + " does not exist.", "See: .tables");
         }
         return String.join("\n", statements.stream().map(sql -> sql + ";").toList());
     }

@@ -171,7 +171,7 @@ final class TableWriter implements RowsWriter {
             printMeasured();
         }
         if (cut) {
-            out.print("(long cells are cut: '.width 0' shows them whole, '.mode line' below each other)\n");
+            out.print("(long cells are truncated: '.width 0' shows them in full, '.mode line' one per line)\n");
         }
     }
 }

@@ -63,7 +63,7 @@ public final class TerminalPrompt implements Shell.Prompt, AutoCloseable {
         try {
             return ready(shell, prompt, history);
         } catch (IOError e) {
-            throw new IOException("the terminal does not answer, or Ctrl-C was pressed", e);
+            throw new IOException("cannot open the terminal: it is not responding, or Ctrl-C was pressed", e);
         }
     }
 
@@ -141,7 +141,7 @@ public final class TerminalPrompt implements Shell.Prompt, AutoCloseable {
             return null;
         } catch (IOError e) {
             if (++failures > FAILURES_MAX) {
-                throw new IOException("the terminal does not answer", e);
+                throw new IOException("cannot read from the terminal", e);
             }
             settle();
             return DROPPED;

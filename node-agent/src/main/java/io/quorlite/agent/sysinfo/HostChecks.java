@@ -94,7 +94,7 @@ public final class HostChecks {
             text += ", " + warnings + (warnings == 1 ? " warning" : " warnings");
         }
         if (rejected > 0) {
-            text += ", " + rejected + " not met";
+            text += ", " + rejected + " failed";
         }
         String first = findings.stream()
                 .filter(finding -> finding.verdict() != Verdict.PASS)
@@ -125,30 +125,30 @@ public final class HostChecks {
         int processors = Runtime.getRuntime().availableProcessors();
         return processors >= 2
                 ? Finding.pass("processors", String.valueOf(processors))
-                : Finding.warn("processors", String.valueOf(processors), "two or more keep elections quiet under load");
+                : Finding.warn("processors", String.valueOf(processors), "use two or more to avoid spurious elections under load");
     }
 
     private static Finding memory() {
         if (!(ManagementFactory.getOperatingSystemMXBean()
                 instanceof com.sun.management.OperatingSystemMXBean system)) {
-            return Finding.warn("memory", "unknown", "this JVM does not tell");
+            return Finding.warn("memory", "unknown", "this JVM does not report the memory size");
         }
         long bytes = system.getTotalMemorySize(); // in a container, the container's memory limit
         String value = Sizes.words(bytes);
         return bytes >= MEMORY_MIN
                 ? Finding.pass("memory", value)
-                : Finding.reject("memory", value, "a node needs 512 MiB");
+                : Finding.reject("memory", value, "a node needs at least 512 MiB");
     }
 
     private static Finding openFiles() {
         if (!(ManagementFactory.getOperatingSystemMXBean()
                 instanceof com.sun.management.UnixOperatingSystemMXBean system)) {
-            return Finding.warn("open files", "unknown", "this JVM does not tell");
+            return Finding.warn("open files", "unknown", "this JVM does not report the open file limit");
         }
         long limit = system.getMaxFileDescriptorCount();
         return limit >= FILES_MIN
                 ? Finding.pass("open files", String.valueOf(limit))
-                : Finding.warn("open files", String.valueOf(limit), "each client takes one; raise it: ulimit -n 65536");
+                : Finding.warn("open files", String.valueOf(limit), "each client connection uses one; raise the limit: ulimit -n 65536");
     }
 
     private Finding fileSystem() {
@@ -159,13 +159,13 @@ public final class HostChecks {
             return Finding.warn("file system", "unknown", String.valueOf(e.getMessage()));
         }
         if (VOLATILE_FILE_SYSTEMS.contains(type)) {
-            return bad("file system", type, "what is in memory is gone with the power; put the data on a disk");
+            return bad("file system", type, "an in-memory file system loses its data on power loss; put the data directory on a disk");
         }
         if (NETWORK_FILE_SYSTEMS.contains(type)) {
-            return bad("file system", type, "locks and syncs of network file systems cannot be relied on");
+            return bad("file system", type, "file locking and fsync are unreliable on network file systems");
         }
         return type.equals("overlay")
-                ? Finding.warn("file system", type, "a container's own layer goes with the container; use a volume")
+                ? Finding.warn("file system", type, "data in a container's writable layer is deleted with the container; use a volume")
                 : Finding.pass("file system", type);
     }
 
@@ -179,10 +179,10 @@ public final class HostChecks {
             long free = store.getUsableSpace();
             String value = Sizes.words(free) + " free of " + Sizes.words(store.getTotalSpace());
             if (free < DISK_MIN) {
-                return Finding.reject("disk space", value, "a node needs 256 MiB to start with");
+                return Finding.reject("disk space", value, "a node needs at least 256 MiB free");
             }
             return free < DISK_WARN
-                    ? Finding.warn("disk space", value, "5 GB or more leave room for the log and for copies")
+                    ? Finding.warn("disk space", value, "5 GiB or more is recommended, for the Raft log and snapshots")
                     : Finding.pass("disk space", value);
         } catch (IOException e) {
             return Finding.warn("disk space", "unknown", String.valueOf(e.getMessage()));
@@ -204,13 +204,13 @@ public final class HostChecks {
     Finding fsync(double millis) {
         String value = String.format(Locale.ROOT, "p99 %.1f ms", millis);
         if (millis > FSYNC_REJECT_MILLIS) {
-            String advice = "with such a disk elections fail, unless only other work held it up";
+            String advice = "a disk this slow makes elections fail; other I/O may have skewed the measurement";
             return starting
                     ? Finding.warn("fsync", value + " > 100 ms", advice)
                     : bad("fsync", value + " > 100 ms", advice);
         }
         return millis > FSYNC_WARN_MILLIS
-                ? Finding.warn("fsync", value + " > 10 ms", "every write waits for it")
+                ? Finding.warn("fsync", value + " > 10 ms", "slow fsync adds latency to every write")
                 : Finding.pass("fsync", value);
     }
 
@@ -239,7 +239,7 @@ public final class HostChecks {
                 || Files.exists(Path.of("/run/ntpd.pid"));
         return synchronised
                 ? Finding.pass("clock", "synchronised")
-                : Finding.warn("clock", "no time service found", "certificates need clocks that agree to minutes");
+                : Finding.warn("clock", "no time sync service found", "certificate validation needs clocks that agree within minutes");
     }
 
     private static Finding hostName() {
@@ -247,7 +247,7 @@ public final class HostChecks {
             String name = InetAddress.getLocalHost().getHostName();
             return Finding.pass("host name", name);
         } catch (IOException e) {
-            return Finding.warn("host name", "does not resolve", "give --name and --advertise");
+            return Finding.warn("host name", "does not resolve", "pass --name and --advertise");
         }
     }
 
@@ -255,7 +255,7 @@ public final class HostChecks {
     public static Finding port(Port port) {
         PeerAddress address = port.address();
         String name = "port " + address.port();
-        String another = "give another: " + port.option() + " HOST:PORT";
+        String another = "choose another address: " + port.option() + " HOST:PORT";
         try (ServerSocket socket = new ServerSocket()) {
             socket.setReuseAddress(true);
             socket.bind(new InetSocketAddress(address.host(), address.port()));
@@ -264,10 +264,10 @@ public final class HostChecks {
             String reason = String.valueOf(e.getMessage());
             String holder = reason.contains("in use")
                     ? PortHolder.of(new InetSocketAddress(address.host(), address.port()))
-                            .map(process -> process + " has it; stop that, or ")
+                            .map(process -> "in use by " + process + "; stop it, or ")
                             .orElse("")
                     : reason + "; ";
-            return Finding.reject(name, "not free on " + address.host(), holder + another);
+            return Finding.reject(name, "not available on " + address.host(), holder + another);
         }
     }
 }

@@ -39,7 +39,7 @@ final class Copying {
 
     void requireWanted() {
         if (cancelled.get()) {
-            throw new Refusal(ExitCode.INTERRUPTED, "Interrupted while the keys were copied.");
+            throw new Refusal(ExitCode.INTERRUPTED, "Interrupted while copying the keys.");
         }
     }
 

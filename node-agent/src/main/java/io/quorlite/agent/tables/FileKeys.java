@@ -36,7 +36,7 @@ public final class FileKeys implements KeySource {
         long compacted = extent().compacted();
         if (revision < compacted) {
             throw new CompactedException(
-                    "Revision " + revision + " is compacted away; the oldest one that is kept is " + compacted + ".");
+                    "Revision " + revision + " has been compacted; the oldest available revision is " + compacted + ".");
         }
         visit(0, revision, visitor);
     }

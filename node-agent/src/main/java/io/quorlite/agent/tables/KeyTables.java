@@ -53,14 +53,14 @@ public final class KeyTables implements Database {
     private static final String KV_VIEW = """
         CREATE TEMP VIEW kv AS SELECT
           key,
-          resource(key) AS resource,    -- of Kubernetes' keys: pods, deployments, widgets.example.com
+          resource(key) AS resource,    -- for Kubernetes keys: pods, deployments, widgets.example.com
           namespace(key) AS namespace,
           name(key) AS name,
           create_revision,
           mod_revision,
-          version,                      -- how often it was written since it was created
-          lease,                        -- that it ends with; 0: none
-          value                         -- text, or a blob where it is none; object(value) is JSON of both
+          version,                      -- number of writes since the key was created
+          lease,                        -- ID of the attached lease; 0 for none
+          value                         -- TEXT, or BLOB if binary; object(value) gives JSON for both
         FROM store.current\
         """;
 
@@ -158,8 +158,8 @@ public final class KeyTables implements Database {
             throw new Refusal(
                     ExitCode.USAGE,
                     "NOT_TEMPORARY",
-                    "A " + kind + " over the keys lasts as long as they do here.",
-                    "Type: CREATE TEMP " + kind.toUpperCase(Locale.ROOT) + " …");
+                    "A " + kind + " on kv or history must be temporary, because these tables exist only in this session.",
+                    "Use: CREATE TEMP " + kind.toUpperCase(Locale.ROOT) + " …");
         }
     }
 
@@ -193,7 +193,7 @@ public final class KeyTables implements Database {
             throw new Refusal(
                     ExitCode.USAGE,
                     "FUTURE_REVISION",
-                    "Revision " + revision + " is yet to come; the newest is " + extent.revision() + ".",
+                    "Revision " + revision + " is a future revision; the current revision is " + extent.revision() + ".",
                     "");
         }
     }
@@ -297,7 +297,7 @@ public final class KeyTables implements Database {
     @Override
     public List<DotCommand> commands() {
         return List.of(new DotCommand(
-                "revision", "[N|now]", "shows the keys as they were at revision N, or are now", this::revision));
+                "revision", "[N|now]", "selects the revision that the kv table shows", this::revision));
     }
 
     private String revision(List<String> arguments) throws IOException {
@@ -307,8 +307,7 @@ public final class KeyTables implements Database {
             requireReached(wanted, extent);
             pinned = wanted;
         }
-        return (pinned == 0 ? "now, " + extent.revision() : String.valueOf(pinned)) + "; the history is kept from "
-                + Math.max(1, extent.compacted()) + " to " + extent.revision();
+        return "revision " + (pinned == 0 ? extent.revision() + " (current)" : String.valueOf(pinned)) + "; history is available from " + Math.max(1, extent.compacted()) + " to " + extent.revision();
     }
 
     private static long revision(String text) {

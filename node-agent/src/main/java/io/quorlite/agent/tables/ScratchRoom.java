@@ -58,9 +58,8 @@ public record ScratchRoom(Path directory, long spareBytes) {
             throw new Refusal(
                     ExitCode.NO_SPACE,
                     "NO_SPACE",
-                    "Copies of keys, tables made here and sorting would fill the disk that " + directory + " is on.",
-                    "Copy a part of the keys, with --prefix /registry/pods/ for one, or name another place with"
-                            + " SQLITE_TMPDIR.");
+                    "Not enough free disk space in " + directory + " for copied keys, temporary tables and sorting.",
+                    "Copy fewer keys, for example with --prefix /registry/pods/, or set SQLITE_TMPDIR to" + " another directory.");
         }
     }
 }

@@ -63,11 +63,11 @@ final class Collector {
         try {
             int status = answer.get(patience.toMillis(), TimeUnit.MILLISECONDS).statusCode();
             if (status / 100 != 2) {
-                throw new IOException("it answers with HTTP status " + status);
+                throw new IOException("the trace collector responded with HTTP status " + status);
             }
             return Math.min(spans.size(), rejected(text.toString(StandardCharsets.UTF_8)));
         } catch (TimeoutException e) {
-            throw new IOException("it has not answered after " + patience.toMillis() + " ms", e);
+            throw new IOException("the trace collector did not respond within " + patience.toMillis() + " ms", e);
         } catch (ExecutionException e) {
             throw e.getCause() instanceof IOException failure ? failure : new IOException(e.getCause());
         } finally {

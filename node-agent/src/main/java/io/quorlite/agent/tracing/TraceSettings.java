@@ -22,7 +22,7 @@ public record TraceSettings(URI endpoint, int samplesPerMillion) {
     public static Optional<TraceSettings> of(Configuration configuration) {
         long samples = configuration.number(Key.TRACING_SAMPLES, 0);
         if (samples > MILLION) {
-            throw configuration.wrong(Key.TRACING_SAMPLES, "a million at most, not " + samples);
+            throw configuration.wrong(Key.TRACING_SAMPLES, "must be at most 1000000, not " + samples);
         }
         String endpoint = configuration.text(Key.TRACING_ENDPOINT).strip();
         return endpoint.isEmpty()
@@ -45,6 +45,6 @@ public record TraceSettings(URI endpoint, int samplesPerMillion) {
             // reported below
         }
         throw configuration.wrong(
-                Key.TRACING_ENDPOINT, "an address such as http://127.0.0.1:4318, without a name or password in it");
+                Key.TRACING_ENDPOINT, "must be an HTTP or HTTPS URL such as http://127.0.0.1:4318, without credentials, query" + " or fragment");
     }
 }

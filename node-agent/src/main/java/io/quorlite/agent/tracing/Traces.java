@@ -128,7 +128,7 @@ public final class Traces implements CallListener, AutoCloseable {
             sent.add(batch.size() - rejected);
             dropped.add(rejected);
             if (failing) {
-                LOG.info("the collector of traces takes them again");
+                LOG.info("the trace collector is accepting spans again");
             }
             failing = false;
         } catch (InterruptedException e) {
@@ -137,7 +137,7 @@ public final class Traces implements CallListener, AutoCloseable {
         } catch (IOException | RuntimeException e) {
             dropped.add(batch.size());
             if (!failing) {
-                LOG.warn("traces are dropped until their collector takes them: {}", e.toString());
+                LOG.warn("cannot send spans to the trace collector; dropping them until it recovers: {}", e.toString());
             }
             failing = true;
         }

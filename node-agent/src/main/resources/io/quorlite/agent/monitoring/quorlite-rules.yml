@@ -1,5 +1,5 @@
 # Written by node-agent monitoring export (0000000000000000).
-# What a node knows of itself. etcd's public rules go beside these and find the same series.
+# Alert rules for Quorlite nodes. etcd's published rules work with the same metrics and can be loaded alongside.
 groups:
   - name: quorlite
     rules:
@@ -8,16 +8,16 @@ groups:
         for: 3m
         labels: {severity: warning}
         annotations:
-          summary: 'Node {{ $labels.instance }} does not answer.'
-          description: 'See what the others know: node-agent status. Where its process has ended, on its host: node-agent start; why is at the end of node.log.'
+          summary: 'Node {{ $labels.instance }} is down or cannot be scraped.'
+          description: 'Check from another node: node-agent status. If the process has exited, find the cause at the end of node.log, then run on its host: node-agent start.'
 
       - alert: QuorliteNoLeader
         expr: etcd_server_has_leader == 0 and on (job, cluster, instance) quorlite_build_info
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: 'Node {{ $labels.instance }} knows no leader, so nothing can be written there.'
-          description: 'See who is away: node-agent status. Start those nodes. Only if a majority is lost for good: node-agent recover inspect.'
+          summary: 'Node {{ $labels.instance }} has no leader and cannot accept writes.'
+          description: 'Find the nodes that are down, and start them: node-agent status. Only if quorum is permanently lost: node-agent recover inspect.'
 
       - alert: QuorliteToleratesNoFailure
         expr: |
@@ -27,8 +27,8 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: 'Cluster {{ $labels.cluster }} cannot lose another node: {{ $value }} with a vote answer.'
-          description: 'See what is missing: node-agent status. Bring it back, or add a node: node-agent add-node.'
+          summary: 'Cluster {{ $labels.cluster }} cannot tolerate another failure: only {{ $value }} voters are available.'
+          description: 'Find the node that is down: node-agent status. Restart that node, or add a new one: node-agent add-node.'
 
       - alert: QuorliteMemberBehind
         expr: quorlite_member_lag_entries > 10000
@@ -36,22 +36,22 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'Node {{ $labels.member }} is {{ $value }} entries behind the leader.'
-          description: 'See whether it catches up: node-agent status --watch. If not, look at its disk and its link: node-agent sysinfo, on its host.'
+          description: 'Check whether the node is catching up: node-agent status --watch. If not, check its network, and its disk by running on its host: node-agent sysinfo.'
 
       - alert: QuorliteNodeRestarts
         expr: changes(process_start_time_seconds[1h]) > 3 and on (job, cluster, instance) quorlite_build_info
         labels: {severity: warning}
         annotations:
-          summary: 'Node {{ $labels.instance }} has started {{ $value }} times within an hour.'
-          description: 'Its node.log, or the journal of its service, says why it ended.'
+          summary: 'Node {{ $labels.instance }} has restarted {{ $value }} times in the last hour.'
+          description: 'Check node.log or the service journal for the reason that the process exited.'
 
       - alert: QuorliteBackupFails
         expr: max by (job, cluster) (quorlite_backup_failing) == 1
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: 'The newest backup of cluster {{ $labels.cluster }} failed.'
-          description: 'See why: node-agent status. Take one by hand meanwhile: node-agent backup create.'
+          summary: 'The latest automatic backup of cluster {{ $labels.cluster }} failed.'
+          description: 'Find the cause: node-agent status. Meanwhile, create a backup manually: node-agent backup create.'
 
       - alert: QuorliteBackupTooOld
         expr: |
@@ -59,46 +59,46 @@ groups:
             > 2 * max by (job, cluster) (quorlite_backup_interval_seconds) + 7200
         labels: {severity: critical}
         annotations:
-          summary: 'The last backup of cluster {{ $labels.cluster }} is {{ $value | humanizeDuration }} old.'
-          description: 'Take one now: node-agent backup create. Then see why there is no newer one: node-agent status.'
+          summary: 'The last successful automatic backup of cluster {{ $labels.cluster }} is {{ $value | humanizeDuration }} old.'
+          description: 'Create a backup now: node-agent backup create. Then check why automatic backups are overdue: node-agent status.'
 
       - alert: QuorliteCertificateEndsSoon
         expr: (quorlite_certificate_not_after_timestamp_seconds{certificate="node"} - time()) / 86400 < 14
         for: 1h
         labels: {severity: warning}
         annotations:
-          summary: 'The certificate of node {{ $labels.instance }} ends in {{ $value | printf "%.0f" }} days, and should have been renewed.'
-          description: 'Renew it, on its host: node-agent certs renew. What hinders that is in node.log.'
+          summary: 'The certificate of node {{ $labels.instance }} expires in {{ $value | printf "%.0f" }} days and was not renewed automatically.'
+          description: 'Renew the certificate on that host: node-agent certs renew. Check node.log for renewal errors.'
 
       - alert: QuorliteAuthorityEndsSoon
         expr: max by (job, cluster) (quorlite_certificate_not_after_timestamp_seconds{certificate="authority"} - time()) / 86400 < 90
         for: 1h
         labels: {severity: warning}
         annotations:
-          summary: 'The CA of cluster {{ $labels.cluster }} ends in {{ $value | printf "%.0f" }} days.'
-          description: 'Replace it while everything runs: node-agent certs rotate-ca. Clients need the new one, too.'
+          summary: 'The CA of cluster {{ $labels.cluster }} expires in {{ $value | printf "%.0f" }} days.'
+          description: 'Rotate the CA, which needs no downtime: node-agent certs rotate-ca. Distribute the new CA certificate to clients too.'
 
       - alert: QuorliteDataDamaged
         expr: quorlite_data_damaged == 1 or increase(quorlite_rebuilds_total[1h]) > 0
         labels: {severity: critical}
         annotations:
-          summary: 'Data of node {{ $labels.instance }} was damaged.'
-          description: 'Look at its disk and its memory. Where there are other nodes it gets their data by itself; else a backup has it: node-agent restore FILE.'
+          summary: 'Data corruption was detected on node {{ $labels.instance }}.'
+          description: 'Check the disk and memory of the host. If the cluster has other nodes, the node is rebuilt from a snapshot automatically; otherwise restore a backup: node-agent restore FILE.'
 
       - alert: QuorliteSqlDatabaseReplaced
         expr: max by (job, cluster, instance) (quorlite_sql_database_needs_copy) == 1 or increase(quorlite_sql_rebuilds_total[1h]) > 0
         labels: {severity: warning}
         annotations:
-          summary: 'An SQL database of node {{ $labels.instance }} was damaged, or differed from the others.'
-          description: 'Look at its disk and its memory. Where there are other nodes it gets their copy by itself; else a backup has it: node-agent restore FILE.'
+          summary: 'An SQL database on node {{ $labels.instance }} was corrupt or had diverged from the other nodes.'
+          description: 'Check the disk and memory of the host. If the cluster has other nodes, the database is rebuilt from a snapshot automatically; otherwise restore a backup: node-agent restore FILE.'
 
       - alert: QuorliteSqlDatabaseNeedsRoom
         expr: max by (job, cluster, instance) (quorlite_sql_database_needs_room) == 1
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: 'The disk of node {{ $labels.instance }} has no room for what others wrote in an SQL database.'
-          description: 'Free space on it; the node goes on with that database by itself. It serves all else meanwhile.'
+          summary: 'Node {{ $labels.instance }} has suspended an SQL database because its disk is full or after an error.'
+          description: 'If the disk is full, free disk space and the database resumes automatically; otherwise see node.log. The node still serves all other data.'
 
       - alert: QuorliteDiskScarce
         expr: quorlite_disk_room{room="scarce"} == 1
@@ -106,31 +106,31 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'The disk of node {{ $labels.instance }} is nearly full.'
-          description: 'Free space on it before writes are refused. Old versions of keys go with: node-agent compact.'
+          description: 'Free disk space before writes are rejected. To remove old key revisions: node-agent compact.'
 
       - alert: QuorliteDiskFull
         expr: quorlite_disk_room{room=~"full|none"} == 1
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: 'The disk of node {{ $labels.instance }} is full: it takes no writes.'
-          description: 'Free space on it; the node goes on by itself. Reads and deletions work meanwhile.'
+          summary: 'The disk of node {{ $labels.instance }} is full: the node rejects writes.'
+          description: 'Free disk space; writes then resume automatically. Reads and deletions still work.'
 
       - alert: QuorliteDatabaseNearQuota
         expr: etcd_mvcc_db_total_size_in_bytes / etcd_server_quota_backend_bytes > 0.8 and on (job, cluster, instance) quorlite_build_info
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: 'The database of node {{ $labels.instance }} has {{ $value | humanizePercentage }} of its quota.'
-          description: 'Delete what nobody needs, then: node-agent compact. Or allow more, on each node: node-agent config set storage.quotaBytes=SIZE.'
+          summary: 'The database of node {{ $labels.instance }} uses {{ $value | humanizePercentage }} of its quota.'
+          description: 'Delete unneeded keys, then run: node-agent compact. Or raise the quota on each node: node-agent config set storage.quotaBytes=SIZE.'
 
       - alert: QuorliteSqlNearQuota
         expr: quorlite_sql_files_bytes / quorlite_sql_quota_bytes > 0.8
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: 'The SQL databases of node {{ $labels.instance }} have {{ $value | humanizePercentage }} of their quota.'
-          description: 'Delete rows that nobody needs, then type VACUUM there. Or allow more, on each node: node-agent config set storage.sqlQuotaBytes=SIZE.'
+          summary: 'The SQL databases of node {{ $labels.instance }} use {{ $value | humanizePercentage }} of their quota.'
+          description: 'Delete unneeded rows, then run VACUUM on that database. Or raise the quota on each node: node-agent config set storage.sqlQuotaBytes=SIZE.'
 
       - alert: QuorliteClientsReadTooSlowly
         expr: |
@@ -139,5 +139,5 @@ groups:
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: 'Clients of node {{ $labels.instance }} leave {{ $value | humanizePercentage }} of the memory for them unread.'
-          description: 'The slowest lose their connections next; node.log names them. More memory serves more: NODE_AGENT_HEAP.'
+          summary: 'Slow clients of node {{ $labels.instance }}: unread responses or watch events use {{ $value | humanizePercentage }} of their memory limit.'
+          description: 'At the limit, the slowest clients are disconnected and logged in node.log. To raise the limit, increase NODE_AGENT_HEAP.'

@@ -86,11 +86,11 @@ export class Chart {
     this.paths.forEach((path, i) => path.setAttribute("d", this.path(this.lines[i].of)));
     this.area.setAttribute("d", this.lines.length === 1 ? this.filled(this.lines[0].of) : "");
     this.from.textContent = minutes(this.span) + " ago";
-    this.top.textContent = brief(this.most) + (most > this.most * 1.001 ? ", once " + brief(most) : "");
+    this.top.textContent = brief(this.most) + (most > this.most * 1.001 ? ", peak " + brief(most) : "");
     this.aside.textContent = samples.length ? this.more(samples[samples.length - 1]) : "";
     this.say();
     this.svg.setAttribute("aria-label", `${this.title} in the last ${minutes(this.span)}: now ${this.now.textContent},`
-      + ` at most ${brief(most)} ${this.unit}. The arrow keys tell others.`);
+      + ` peak ${brief(most)} ${this.unit}. Use the arrow keys to select other samples.`);
   }
 
   x(sample) {

@@ -74,7 +74,7 @@ function member(one, mixed) {
   const left = one.certNotAfter && new Date(one.certNotAfter) - Date.now();
   const facts = element("dl");
   pairs(facts, [
-    ...one.lagEntries ? [["Behind", one.lagEntries === "1" ? "1 entry" : one.lagEntries + " entries"]] : [],
+    ...one.lagEntries ? [["Lag", one.lagEntries === "1" ? "1 entry" : one.lagEntries + " entries"]] : [],
     ...one.dbSizeBytes ? [["Database", size(one.dbSizeBytes)]] : [],
     ...one.certNotAfter ? [["Certificate", left < 0 ? "expired" : span(left) + " left", left < 14 * 86_400_000 ? "fair" : ""]] : [],
     ["Address", one.peerAddress],
@@ -96,12 +96,12 @@ function showStatus(status) {
   at("cluster").textContent = id.slice(0, 4) + "-" + id.slice(4, 8);
   document.title = (status.degraded ? "⚠ " : "") + "Quorlite " + at("cluster").textContent;
   const stopped = status.degraded && !status.leader || status.quorum.healthy < status.quorum.needed;
-  say(stopped ? "Nothing can be written" : status.degraded ? "Works, but not all of it" : "All is well",
+  say(stopped ? "Writes unavailable" : status.degraded ? "Degraded" : "Healthy",
     stopped ? "bad" : status.degraded ? "fair" : "good");
   advise(status.degraded, stopped ? "bad" : "fair");
   at("warnings").replaceChildren(...status.warnings.map(warning => element("li", "", warning.text)));
   pairs(at("facts"), [
-    ["Can lose", plural(status.faultTolerance, "node"), status.ha ? "" : "fair", "of " + status.members.length],
+    ["Fault tolerance", plural(status.faultTolerance, "node"), status.ha ? "" : "fair", "of " + status.members.length],
     ["Revision", Number(status.revision).toLocaleString("en")],
     ["Database", size(status.dbSizeBytes), "", "of " + size(status.quotaBytes)],
     ...backup(status.backup),
@@ -118,8 +118,8 @@ function showDatabases(databases, room) {
   pairs(at("databases-list"), [
     ...shown.map(one => [one.name, size(one.sizeBytes), one.state === "healthy" ? "" : "fair",
       one.message || (one.lagEntries === "0" ? "" : one.lagEntries + " entries behind")]),
-    ...databases.length > shown.length ? [["…", databases.length + " in all"]] : [],
-    ...room ? [["Together", size(room.usedBytes), "", "of " + size(room.quotaBytes)]] : [],
+    ...databases.length > shown.length ? [["…", databases.length + " in total"]] : [],
+    ...room ? [["Total size", size(room.usedBytes), "", "of " + size(room.quotaBytes)]] : [],
   ]);
 }
 
@@ -152,7 +152,7 @@ function showActivity(activity) {
       return item;
     }));
   }
-  at("seen").textContent = `As ${activity.node} sees it, at ${clock(Date.now())}. Reads, latency and watches are those of its own clients.`;
+  at("seen").textContent = `Reported by ${activity.node} at ${clock(Date.now())}. Reads, latency and watches cover only that node's clients.`;
 }
 
 // ---- polling
@@ -180,8 +180,8 @@ async function refresh() {
   } catch (failure) {
     round = 0;
     document.body.classList.add("stale");
-    say("No answer", "bad");
-    advise((failure.told ? failure.message : "Nothing answers at this address.") + " This page goes on by itself once there is an answer.", "bad");
+    say("No response", "bad");
+    advise((failure.told ? failure.message : "The server at this address is not responding.") + " This page retries automatically.", "bad");
   }
   waiting = setTimeout(refresh, PAUSE_MILLIS);
 }
