@@ -123,6 +123,11 @@ public final class Routes {
         return this;
     }
 
+    /** Returns all routes in the order in which they were added. */
+    List<Route> all() {
+        return List.copyOf(routes);
+    }
+
     @Nullable Match find(String method, String path) {
         String[] parts = path.split("/");
         for (Route route : routes) {

@@ -64,6 +64,7 @@ final class Node implements AutoCloseable {
     private final EtcdServer server;
     private final StatusSource status;
     private final RunningConfiguration configuration;
+    private final Routes routes;
     private final CompletableFuture<Void> clusterOver;
     private final Deque<AutoCloseable> parts;
 
@@ -72,6 +73,7 @@ final class Node implements AutoCloseable {
             EtcdServer server,
             StatusSource status,
             RunningConfiguration configuration,
+            Routes routes,
             CompletableFuture<Void> clusterOver,
             Deque<AutoCloseable> parts) {
         this.clusterOver = clusterOver;
@@ -79,6 +81,7 @@ final class Node implements AutoCloseable {
         this.status = status;
         this.server = server;
         this.configuration = configuration;
+        this.routes = routes;
         this.parts = parts;
     }
 
@@ -164,7 +167,7 @@ final class Node implements AutoCloseable {
             opening(parts, Registration.start(store, known, domain.isEmpty() ? null : domain));
         }
         admin.listen(folder.adminSocket()); // last, so that a reachable socket means everything has started
-        return new Node(store, server, status, running, over, parts);
+        return new Node(store, server, status, running, routes, over, parts);
     }
 
     /** Returns the OpenTelemetry resource attributes that identify this node. */
@@ -284,6 +287,10 @@ final class Node implements AutoCloseable {
     /** Returns the cluster's status. Blocks until every member has responded or timed out. */
     ClusterStatus cluster() {
         return status.cluster();
+    }
+
+    Routes routes() {
+        return routes;
     }
 
     RunningConfiguration configuration() {
