@@ -53,7 +53,10 @@ record ClientOptions(
         for (String name : new TreeSet<>(options.keySet())) {
             if (!NAMES.contains(name)) {
                 // The unknown name may be the tail of a password with an unescaped '&', so do not echo it.
-                throw wrong((options.containsKey("password") ? "unknown option, or the password contains a & that is not escaped as %26" : "unknown option \"" + name + "\"") + "; valid options are " + String.join(", ", new TreeSet<>(NAMES)));
+                throw wrong((options.containsKey("password")
+                                ? "unknown option, or the password contains a & that is not escaped as %26"
+                                : "unknown option \"" + name + "\"")
+                        + "; valid options are " + String.join(", ", new TreeSet<>(NAMES)));
             }
         }
         String user = options.get("user");
@@ -77,7 +80,8 @@ record ClientOptions(
      */
     void requireSafe(HostAndPort address) throws SessionException {
         if (!password.isEmpty() && tls == null && !plain && !address.isLoopback()) {
-            throw wrong("the password would be sent to " + address + " unencrypted; set cacert or tls=true to use TLS, or tls=false to allow plaintext");
+            throw wrong("the password would be sent to " + address
+                    + " unencrypted; set cacert or tls=true to use TLS, or tls=false to allow plaintext");
         }
     }
 

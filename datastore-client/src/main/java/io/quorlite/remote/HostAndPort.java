@@ -25,8 +25,7 @@ record HostAndPort(String host, int port) {
             // reported below
         }
         throw new SessionException(
-                Condition.UNREACHABLE,
-                "invalid address \"" + text + "\"; use HOST:PORT, or [::1]:PORT for IPv6");
+                Condition.UNREACHABLE, "invalid address \"" + text + "\"; use HOST:PORT, or [::1]:PORT for IPv6");
     }
 
     /** Returns whether the host is {@code localhost} or a loopback address literal. Does no DNS lookup. */

@@ -21,14 +21,17 @@ final class Refusals {
         return switch (status.getCode()) {
             case UNAUTHENTICATED, INVALID_ARGUMENT, FAILED_PRECONDITION ->
                 new SessionException(
-                        NOT_AUTHENTICATED, 0, address + " requires authentication; set the options user and password: " + words);
+                        NOT_AUTHENTICATED,
+                        0,
+                        address + " requires authentication; set the options user and password: " + words);
             case PERMISSION_DENIED ->
                 new SessionException(
                         Condition.NOT_ALLOWED,
                         address + " allows only users with the root role to use SQL databases: " + words);
             case UNIMPLEMENTED ->
                 new SessionException(
-                        Condition.REFUSED, address + " does not support SQL databases: it is an etcd server or an older Quorlite version");
+                        Condition.REFUSED,
+                        address + " does not support SQL databases: it is an etcd server or an older Quorlite version");
             default -> new SessionException(Condition.UNREACHABLE, address + ": " + words + hint(status));
         };
     }
@@ -38,7 +41,9 @@ final class Refusals {
         return switch (status.getCode()) {
             case UNKNOWN, INVALID_ARGUMENT ->
                 new SessionException(
-                        NOT_AUTHENTICATED, 0, "authentication of user " + user + " failed at " + address + ": " + words(status));
+                        NOT_AUTHENTICATED,
+                        0,
+                        "authentication of user " + user + " failed at " + address + ": " + words(status));
             default -> of(address, status);
         };
     }

@@ -39,10 +39,13 @@ public interface AuthChange {
                 return Optional.empty();
             }
             if (!now.hasUser(AuthState.ROOT)) {
-                throw new AuthException(Kind.ROOT_USER_NOT_FOUND, "cannot enable authentication: the user root does not exist");
+                throw new AuthException(
+                        Kind.ROOT_USER_NOT_FOUND, "cannot enable authentication: the user root does not exist");
             }
             if (!now.isRoot(now.requireUser(AuthState.ROOT))) {
-                throw new AuthException(Kind.ROOT_ROLE_NOT_GRANTED, "cannot enable authentication: the user root does not have the role root");
+                throw new AuthException(
+                        Kind.ROOT_ROLE_NOT_GRANTED,
+                        "cannot enable authentication: the user root does not have the role root");
             }
             return write(now, new AuthSwitch(true, state.revision(), state.revision(), state.rootRevoked()), List.of());
         };
@@ -159,7 +162,9 @@ public interface AuthChange {
                 throw new AuthException(Kind.PERMISSION_NOT_GIVEN, "no permission was given");
             }
             if (!permission.isValid()) {
-                throw new AuthException(Kind.INVALID_AUTH_CHANGE, "the permission's key range is empty or invalid: " + permission.keys());
+                throw new AuthException(
+                        Kind.INVALID_AUTH_CHANGE,
+                        "the permission's key range is empty or invalid: " + permission.keys());
             }
             return write(now, now.requireRole(role).with(permission));
         };
@@ -171,7 +176,8 @@ public interface AuthChange {
             Role after = before.without(key, rangeEnd);
             if (after.permissions().size() == before.permissions().size()) {
                 throw new AuthException(
-                        Kind.PERMISSION_NOT_GRANTED, "the role " + Bytes.utf8(role) + " has no permission for exactly this key range");
+                        Kind.PERMISSION_NOT_GRANTED,
+                        "the role " + Bytes.utf8(role) + " has no permission for exactly this key range");
             }
             return write(now, after);
         };
@@ -179,13 +185,17 @@ public interface AuthChange {
 
     private static void requireRootToStay(AuthState now, boolean goes) {
         if (now.isEnabled() && goes) {
-            throw new AuthException(Kind.INVALID_AUTH_CHANGE, "the user root and its role root cannot be deleted or revoked while authentication is enabled");
+            throw new AuthException(
+                    Kind.INVALID_AUTH_CHANGE,
+                    "the user root and its role root cannot be deleted or revoked while authentication is enabled");
         }
     }
 
     private static void requireRoom(AuthState now) {
         if (now.size() >= NAMES_MAX) {
-            throw new AuthException(Kind.REQUEST_TOO_LARGE, "the limit of " + NAMES_MAX + " users and roles is reached; delete one first");
+            throw new AuthException(
+                    Kind.REQUEST_TOO_LARGE,
+                    "the limit of " + NAMES_MAX + " users and roles is reached; delete one first");
         }
     }
 
@@ -206,7 +216,9 @@ public interface AuthChange {
     private static SystemTxn.Change put(String prefix, String name, Bytes value) {
         if (value.length() > SystemTxn.VALUE_BYTES_MAX) {
             throw new AuthException(
-                    Kind.REQUEST_TOO_LARGE, "the record of the user or role " + Bytes.utf8(name) + " would be " + value.length() + " bytes; the limit is " + SystemTxn.VALUE_BYTES_MAX);
+                    Kind.REQUEST_TOO_LARGE,
+                    "the record of the user or role " + Bytes.utf8(name) + " would be " + value.length()
+                            + " bytes; the limit is " + SystemTxn.VALUE_BYTES_MAX);
         }
         return new SystemTxn.Change(Names.record(prefix, name), value);
     }

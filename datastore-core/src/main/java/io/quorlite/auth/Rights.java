@@ -72,7 +72,8 @@ public final class Rights {
     public void requireRoot() {
         requireUser();
         if (!root) {
-            throw new AuthException(known ? Kind.PERMISSION_DENIED : Kind.USER_NOT_FOUND, "this operation requires the role root");
+            throw new AuthException(
+                    known ? Kind.PERMISSION_DENIED : Kind.USER_NOT_FOUND, "this operation requires the role root");
         }
     }
 

@@ -121,7 +121,8 @@ public record Backup(
             throw new DamagedBackupException("the file is a Quorlite database, but not a backup");
         }
         if (!format.equals(FORMAT) && !format.equals(FORMAT_WITH_DATABASES)) {
-            throw new DamagedBackupException("the backup has the unsupported format '" + format + "'; this version supports '" + FORMAT + "' and '" + FORMAT_WITH_DATABASES + "'");
+            throw new DamagedBackupException("the backup has the unsupported format '" + format
+                    + "'; this version supports '" + FORMAT + "' and '" + FORMAT_WITH_DATABASES + "'");
         }
         try {
             return new Backup(

@@ -146,7 +146,8 @@ public final class BackupFile {
         try {
             StorePosition position = StoreFile.verify(file, pace).position();
             if (position.revision() != backup.revision()) {
-                throw new DamagedBackupException("the backup's metadata states revision " + backup.revision() + ", but its data is at revision " + position.revision());
+                throw new DamagedBackupException("the backup's metadata states revision " + backup.revision()
+                        + ", but its data is at revision " + position.revision());
             }
             DatabasesBehind.in(file, Files.size(file) - Seal.LENGTH).verify(file, pace::step);
         } catch (DamagedBundleException e) {
@@ -220,7 +221,11 @@ public final class BackupFile {
                     new RestoreRevision(Instant.now(), bump).ofNewCluster(backup.revision(), backup.created(), seen);
             StoreFile.attach(database, revision - backup.revision());
         })) {
-            log.info("member {} was restored from the backup {} into the data directory {}", made.identity().name(), file, directory);
+            log.info(
+                    "member {} was restored from the backup {} into the data directory {}",
+                    made.identity().name(),
+                    file,
+                    directory);
         }
         return verified[0];
     }

@@ -91,7 +91,8 @@ final class DatabaseFilesOfCopy implements Closeable {
     private Path file(long id) {
         Path file = files.get(id);
         if (file == null) {
-            throw new IllegalStateException("the snapshot contains SQL database " + id + ", which its system records do not list");
+            throw new IllegalStateException(
+                    "the snapshot contains SQL database " + id + ", which its system records do not list");
         }
         return file;
     }

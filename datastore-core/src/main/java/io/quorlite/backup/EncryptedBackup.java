@@ -88,8 +88,8 @@ public final class EncryptedBackup {
             long pieces = (head.length() + PIECE_BYTES - 1) / PIECE_BYTES;
             long whole = head.bytes().length + head.length() + pieces * PieceCipher.TAG_BYTES;
             if (Files.size(file) != whole) {
-                throw new DamagedBackupException(
-                        "the file is truncated or has extra data: it has " + Files.size(file) + " bytes, expected " + whole);
+                throw new DamagedBackupException("the file is truncated or has extra data: it has " + Files.size(file)
+                        + " bytes, expected " + whole);
             }
             return head.backup();
         }

@@ -147,7 +147,8 @@ record EncryptedHead(Backup backup, long length, int iterations, String salt, St
         try {
             int iterations = Integer.parseInt(lines.getOrDefault("pbkdf2_hmac_sha256", ""));
             if (iterations < 1 || iterations > ITERATIONS_MAX) {
-                throw new DamagedBackupException("the encryption header has an invalid PBKDF2 iteration count: " + iterations + " (must be 1 to " + ITERATIONS_MAX + ")");
+                throw new DamagedBackupException("the encryption header has an invalid PBKDF2 iteration count: "
+                        + iterations + " (must be 1 to " + ITERATIONS_MAX + ")");
             }
             return new EncryptedHead(
                     Backup.of(lines),
@@ -156,7 +157,8 @@ record EncryptedHead(Backup backup, long length, int iterations, String salt, St
                     lines.getOrDefault("salt", ""),
                     lines.getOrDefault("check", ""));
         } catch (NumberFormatException e) {
-            throw new DamagedBackupException("the encryption header lacks a valid PBKDF2 iteration count or content length");
+            throw new DamagedBackupException(
+                    "the encryption header lacks a valid PBKDF2 iteration count or content length");
         }
     }
 
@@ -170,7 +172,8 @@ record EncryptedHead(Backup backup, long length, int iterations, String salt, St
             }
             last = next;
         }
-        throw new DamagedBackupException("the file is truncated or is not an encrypted backup: its header is incomplete");
+        throw new DamagedBackupException(
+                "the file is truncated or is not an encrypted backup: its header is incomplete");
     }
 
     private static String sha256(byte[] bytes) {

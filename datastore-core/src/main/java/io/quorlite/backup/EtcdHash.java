@@ -41,14 +41,18 @@ final class EtcdHash {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
             long length = channel.size() - LENGTH;
             if (length < 0 || length % UNIT != 0) {
-                throw new DamagedBackupException("the etcd snapshot has no SHA-256 trailer: it is truncated, or was copied from etcd's" + " data directory and may lack the newest writes; create a complete snapshot with 'etcdctl" + " snapshot save'");
+                throw new DamagedBackupException(
+                        "the etcd snapshot has no SHA-256 trailer: it is truncated, or was copied from etcd's"
+                                + " data directory and may lack the newest writes; create a complete snapshot with 'etcdctl"
+                                + " snapshot save'");
             }
             byte[] found = Seal.hash(channel, length, Pace.full());
             ByteBuffer said = ByteBuffer.allocate(LENGTH);
             while (said.hasRemaining() && channel.read(said, length + said.position()) >= 0) {}
             HexFormat hex = HexFormat.of();
             if (!Arrays.equals(found, said.array())) {
-                throw new DamagedBackupException("the etcd snapshot is corrupt or truncated: its SHA-256 is " + hex.formatHex(found) + ", but its trailer states " + hex.formatHex(said.array()));
+                throw new DamagedBackupException("the etcd snapshot is corrupt or truncated: its SHA-256 is "
+                        + hex.formatHex(found) + ", but its trailer states " + hex.formatHex(said.array()));
             }
             return hex.formatHex(found);
         }

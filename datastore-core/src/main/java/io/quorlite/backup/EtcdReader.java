@@ -113,7 +113,8 @@ public final class EtcdReader implements Closeable {
                 && kv.createRevision() <= kv.modRevision()
                 && kv.version() > 0;
         if (!sound) {
-            throw new DamagedBackupException("the record at revision " + revision.main() + "." + revision.sub() + " has inconsistent revision or version fields: " + kv);
+            throw new DamagedBackupException("the record at revision " + revision.main() + "." + revision.sub()
+                    + " has inconsistent revision or version fields: " + kv);
         }
     }
 
@@ -159,7 +160,8 @@ public final class EtcdReader implements Closeable {
                     ? revision.sub() == sub + 1
                     : revision.main() == main + 1 && revision.sub() == 0;
             if (!follows) {
-                throw new DamagedBackupException("the etcd snapshot's history has a gap before revision " + revision.main() + "." + revision.sub());
+                throw new DamagedBackupException("the etcd snapshot's history has a gap before revision "
+                        + revision.main() + "." + revision.sub());
             }
             main = revision.main();
             sub = revision.sub();

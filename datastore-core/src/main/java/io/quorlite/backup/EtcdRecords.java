@@ -40,8 +40,9 @@ final class EtcdRecords {
             throw new DamagedBackupException("the etcd snapshot contains an invalid revision: " + main + "." + sub);
         }
         if (main > Revision.MAIN_MAX || sub >= Revision.SUB_LIMIT) {
-            throw new DamagedBackupException(
-                    "revision " + main + "." + sub + " exceeds Quorlite's limits (main revision " + Revision.MAIN_MAX + ", sub revision " + (Revision.SUB_LIMIT - 1) + "); 'etcdctl compact' removes the history of large transactions");
+            throw new DamagedBackupException("revision " + main + "." + sub
+                    + " exceeds Quorlite's limits (main revision " + Revision.MAIN_MAX + ", sub revision "
+                    + (Revision.SUB_LIMIT - 1) + "); 'etcdctl compact' removes the history of large transactions");
         }
         return new Revision(main, (int) sub);
     }

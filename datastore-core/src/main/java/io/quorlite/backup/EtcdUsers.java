@@ -151,7 +151,8 @@ final class EtcdUsers {
         try {
             txn = change.on(made).orElse(null);
         } catch (AuthException refused) {
-            throw new DamagedBackupException("the etcd snapshot's users and roles cannot be imported: " + refused.getMessage());
+            throw new DamagedBackupException(
+                    "the etcd snapshot's users and roles cannot be imported: " + refused.getMessage());
         }
         if (txn == null) {
             return;

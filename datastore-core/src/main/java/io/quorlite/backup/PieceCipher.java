@@ -49,8 +49,8 @@ final class PieceCipher {
         try {
             return cipher(Cipher.DECRYPT_MODE, last).doFinal(piece);
         } catch (AEADBadTagException e) {
-            throw new DamagedBackupException(
-                    "the backup is corrupt or truncated: the passphrase is correct, but chunk " + at + " fails its integrity check");
+            throw new DamagedBackupException("the backup is corrupt or truncated: the passphrase is correct, but chunk "
+                    + at + " fails its integrity check");
         } catch (GeneralSecurityException e) {
             throw new AssertionError("AES-GCM decryption failed, although every JDK must support it", e);
         }

@@ -73,7 +73,9 @@ public record RestoreRevision(Instant now, long bump) {
 
     private long bumped(long backupRevision, long least) {
         if (bump < least - backupRevision || bump > REVISION_MAX - backupRevision) {
-            throw new IllegalArgumentException("a revision bump of " + bump + " is out of range: it must be at least " + Math.max(1, least - backupRevision) + ", to stay above the cluster's revisions, and at most " + (REVISION_MAX - backupRevision));
+            throw new IllegalArgumentException("a revision bump of " + bump + " is out of range: it must be at least "
+                    + Math.max(1, least - backupRevision) + ", to stay above the cluster's revisions, and at most "
+                    + (REVISION_MAX - backupRevision));
         }
         return backupRevision + bump;
     }

@@ -63,7 +63,8 @@ final class Seal {
             String sealed = read(channel);
             String found = hex(channel, channel.size() - LENGTH, pace);
             if (!found.equals(sealed)) {
-                throw new DamagedBackupException("checksum mismatch: the backup's SHA-256 is " + found + ", but was " + sealed + " when the backup was created");
+                throw new DamagedBackupException("checksum mismatch: the backup's SHA-256 is " + found + ", but was "
+                        + sealed + " when the backup was created");
             }
             return found;
         }

@@ -130,7 +130,8 @@ final class Page {
             throw damaged("has an element outside the page's bounds");
         }
         if (size > ENTRY_BYTES_MAX) {
-            throw damaged("has an entry of " + size + " bytes, which exceeds the limit of " + ENTRY_BYTES_MAX + " bytes");
+            throw damaged(
+                    "has an entry of " + size + " bytes, which exceeds the limit of " + ENTRY_BYTES_MAX + " bytes");
         }
         byte[] bytes = new byte[(int) size];
         if (from + size <= beginning.limit()) {

@@ -88,7 +88,8 @@ public record Bundle(long firstBytes, List<Part> parts) {
     }
 
     private static DamagedBundleException cutOff(long end) {
-        return new DamagedBundleException("the file is truncated after " + end + " bytes: SQL databases are missing at its end");
+        return new DamagedBundleException(
+                "the file is truncated after " + end + " bytes: SQL databases are missing at its end");
     }
 
     static ByteBuffer read(FileChannel channel, long offset, int length) throws IOException {

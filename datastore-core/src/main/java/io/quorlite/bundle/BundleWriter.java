@@ -35,8 +35,8 @@ public final class BundleWriter implements Closeable {
     public void add(String name, InputStream content, Runnable step) throws IOException {
         int nameBytes = name.getBytes(StandardCharsets.UTF_8).length;
         if (parts.size() == Bundle.PARTS_MAX || nameBytes > Bundle.NAME_BYTES_MAX) {
-            throw new IOException(
-                    "cannot append SQL database " + name + ": the limits are " + Bundle.PARTS_MAX + " databases per file and " + Bundle.NAME_BYTES_MAX + " bytes per name");
+            throw new IOException("cannot append SQL database " + name + ": the limits are " + Bundle.PARTS_MAX
+                    + " databases per file and " + Bundle.NAME_BYTES_MAX + " bytes per name");
         }
         CRC32C crc = new CRC32C();
         byte[] buffer = new byte[Bundle.BUFFER_BYTES];

@@ -68,7 +68,8 @@ final class ByteReader {
     int count() {
         long count = number();
         if (count < 0 || count > remaining()) {
-            throw malformed("element count " + Long.toUnsignedString(count) + " exceeds the remaining " + remaining() + " bytes");
+            throw malformed("element count " + Long.toUnsignedString(count) + " exceeds the remaining " + remaining()
+                    + " bytes");
         }
         return (int) count;
     }
@@ -81,7 +82,8 @@ final class ByteReader {
     }
 
     MalformedCommandException malformed(String what) {
-        return new MalformedCommandException("malformed log entry: " + what + " (before byte " + position + " of " + array.length + ")");
+        return new MalformedCommandException(
+                "malformed log entry: " + what + " (before byte " + position + " of " + array.length + ")");
     }
 
     private void need(int count) {

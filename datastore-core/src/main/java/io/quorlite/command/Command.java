@@ -58,7 +58,8 @@ public sealed interface Command
     record By(Caller caller, Command command) implements Command {
         public By {
             if (!isClients(command) || caller instanceof Caller.Nobody) {
-                throw new IllegalArgumentException("the command must be a client command with an authenticated caller: " + command);
+                throw new IllegalArgumentException(
+                        "the command must be a client command with an authenticated caller: " + command);
             }
         }
 

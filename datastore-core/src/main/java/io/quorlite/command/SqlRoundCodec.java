@@ -117,7 +117,8 @@ final class SqlRoundCodec {
     static SqlRound read(ByteReader in) {
         int format = in.octet();
         if (format != FORMAT) {
-            throw in.malformed("SQL commit group has format " + format + ", but this build reads only format " + FORMAT);
+            throw in.malformed(
+                    "SQL commit group has format " + format + ", but this build reads only format " + FORMAT);
         }
         long database = in.number();
         long sequence = in.number();
@@ -155,7 +156,8 @@ final class SqlRoundCodec {
     private static SqlStatement readStatement(ByteReader in, List<String> texts) {
         long text = in.number();
         if (text < 0 || text >= texts.size()) {
-            throw in.malformed("SQL string index " + Long.toUnsignedString(text) + " is out of range for " + texts.size() + " strings");
+            throw in.malformed("SQL string index " + Long.toUnsignedString(text) + " is out of range for "
+                    + texts.size() + " strings");
         }
         long delayMillis = in.signedNumber();
         int flags = smallNumber(in);

@@ -46,7 +46,8 @@ final class SystemTxnCodec {
     static SystemTxn read(ByteReader in) {
         int format = in.octet();
         if (format != FORMAT) {
-            throw in.malformed("system record write has format " + format + ", but this build reads only format " + FORMAT);
+            throw in.malformed(
+                    "system record write has format " + format + ", but this build reads only format " + FORMAT);
         }
         try {
             List<SystemTxn.Condition> conditions = new ArrayList<>();

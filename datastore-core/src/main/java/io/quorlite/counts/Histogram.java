@@ -22,7 +22,8 @@ public final class Histogram implements Durations {
     public static Histogram of(long... boundsNanos) {
         for (int i = 1; i < boundsNanos.length; i++) {
             if (boundsNanos[i - 1] >= boundsNanos[i]) {
-                throw new IllegalArgumentException("histogram bucket bounds must be strictly increasing: " + boundsNanos[i]);
+                throw new IllegalArgumentException(
+                        "histogram bucket bounds must be strictly increasing: " + boundsNanos[i]);
             }
         }
         return new Histogram(boundsNanos.clone());

@@ -55,7 +55,8 @@ public final class Accounts {
     private static AuthException early() {
         return new AuthException(
                 AuthException.Kind.NOT_FINALIZED,
-                "users and roles require cluster version 0.2 or later: upgrade every node, then run" + " 'node-agent upgrade finalize' on one of them (this cannot be undone)");
+                "users and roles require cluster version 0.2 or later: upgrade every node, then run"
+                        + " 'node-agent upgrade finalize' on one of them (this cannot be undone)");
     }
 
     /** Tries the change once. Completes with false if it conflicted with another member's change. */

@@ -123,7 +123,9 @@ final class BackupCalls {
     /** Rejects the backup on a joining member, whose store is empty until it has received the cluster's data. */
     private void requireData() {
         if (directory.identity().initialMembers().isEmpty() && state.position().appliedIndex() == 0) {
-            throw new DatastoreException(Kind.OVERLOADED, "cannot create a backup: this member is joining and has not received the cluster's data yet");
+            throw new DatastoreException(
+                    Kind.OVERLOADED,
+                    "cannot create a backup: this member is joining and has not received the cluster's data yet");
         }
     }
 
@@ -135,7 +137,9 @@ final class BackupCalls {
         try {
             var unused = reads.check().join();
         } catch (CompletionException e) {
-            log.warn("the backup may lack the newest writes because the linearizable read failed: {}", Refusals.of(e).getMessage());
+            log.warn(
+                    "the backup may lack the newest writes because the linearizable read failed: {}",
+                    Refusals.of(e).getMessage());
         }
     }
 
@@ -147,7 +151,8 @@ final class BackupCalls {
         long databases = copies.databaseBytes();
         long bytes = size.totalBytes() + databases + (beside ? size.inUseBytes() + databases : 0);
         if (!disk.canLend(bytes)) {
-            throw new NoRoomException("not enough disk space for a backup: it temporarily needs " + bytes + " bytes and " + disk.status().freeBytes() + " are free, which would leave too little for writes");
+            throw new NoRoomException("not enough disk space for a backup: it temporarily needs " + bytes
+                    + " bytes and " + disk.status().freeBytes() + " are free, which would leave too little for writes");
         }
     }
 

@@ -59,7 +59,8 @@ record BackupParts(BackupCalls calls, FormerData formerData, RestoreCalls restor
             return "runs a version that cannot read this backup";
         }
         if (bytes >= health.quota().bytes()) {
-            return "has a quota of " + health.quota().bytes() + " bytes, which is too small for the backup's " + bytes + " bytes";
+            return "has a quota of " + health.quota().bytes() + " bytes, which is too small for the backup's " + bytes
+                    + " bytes";
         }
         HeapLimits heap = health.index().heap();
         if (backup.indexBytes() > heap.loadableIndexBytes()) {
@@ -71,6 +72,7 @@ record BackupParts(BackupCalls calls, FormerData formerData, RestoreCalls restor
         long needed = 3 * bytes + state.size().inUseBytes() + copies.databaseBytes();
         return health.disk().canLend(needed)
                 ? ""
-                : "has " + health.disk().status().freeBytes() + " bytes of free disk space, too little for a restore that temporarily needs " + needed;
+                : "has " + health.disk().status().freeBytes()
+                        + " bytes of free disk space, too little for a restore that temporarily needs " + needed;
     }
 }

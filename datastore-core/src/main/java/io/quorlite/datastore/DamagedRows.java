@@ -30,7 +30,8 @@ final class DamagedRows {
         if (!found.equals(last)) {
             last = found;
             log.error(
-                    "{}: {}. Reads of the corrupt data fail; all other data is still served. To recover it," + " restore a backup: node-agent restore FILE",
+                    "{}: {}. Reads of the corrupt data fail; all other data is still served. To recover it,"
+                            + " restore a backup: node-agent restore FILE",
                     name,
                     found);
         }

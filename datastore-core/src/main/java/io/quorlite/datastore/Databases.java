@@ -108,8 +108,9 @@ public final class Databases {
 
     private static void requireName(String name) {
         if (!DatabaseRecord.isName(name)) {
-            throw new IllegalArgumentException(
-                    "invalid database name \"" + name + "\": use at most 100 letters, digits, dots, dashes and underscores, starting with a" + " letter or digit");
+            throw new IllegalArgumentException("invalid database name \"" + name
+                    + "\": use at most 100 letters, digits, dots, dashes and underscores, starting with a"
+                    + " letter or digit");
         }
     }
 
@@ -180,7 +181,9 @@ public final class Databases {
     private static DatastoreException early() {
         return new DatastoreException(
                 Kind.MEMBERSHIP,
-                "SQL databases require cluster version 0.2 or later: upgrade every node, then run" + " 'node-agent upgrade finalize' on one of them or call Datastore.finalizeUpgrade() (this" + " cannot be undone)");
+                "SQL databases require cluster version 0.2 or later: upgrade every node, then run"
+                        + " 'node-agent upgrade finalize' on one of them or call Datastore.finalizeUpgrade() (this"
+                        + " cannot be undone)");
     }
 
     /** Tries once to create the database. Completes with false if that conflicted with another member's change. */
@@ -198,8 +201,7 @@ public final class Databases {
             }
             if (records.list(DatabaseRecord.PREFIX).size() >= COUNT_MAX) {
                 return CompletableFuture.failedFuture(new DatastoreException(
-                        Kind.NO_SPACE,
-                        "the limit of " + COUNT_MAX + " SQL databases is reached; drop one first"));
+                        Kind.NO_SPACE, "the limit of " + COUNT_MAX + " SQL databases is reached; drop one first"));
             }
             long id = last.map(found -> DatabaseRecord.decodeId(found.value())).orElse(0L) + 1;
             Bytes value = new DatabaseRecord(name, id).value();
@@ -408,7 +410,8 @@ public final class Databases {
     private void requireWhole(SqlDatabase database) {
         if (database.needsCopy()) {
             throw new DatastoreException(
-                    Kind.CORRUPT, "this member's replica of the SQL database is incomplete, and no other member has more of its data");
+                    Kind.CORRUPT,
+                    "this member's replica of the SQL database is incomplete, and no other member has more of its data");
         }
         try {
             barrier(database).await();
@@ -429,14 +432,16 @@ public final class Databases {
     private void requireLast(SqlDatabase database) {
         if (replaceable.getAsBoolean()) {
             throw new DatastoreException(
-                    Kind.CORRUPT, "this member's replica of the SQL database is waiting for a snapshot; export from another member");
+                    Kind.CORRUPT,
+                    "this member's replica of the SQL database is waiting for a snapshot; export from another member");
         }
         if (database.rounds() == 0) {
             Path damaged = database.damagedFile();
             throw new DatastoreException(
                     Kind.CORRUPT,
                     Files.exists(damaged)
-                            ? "the database file was corrupt and is kept as " + damaged + "; use .recover in the sqlite3 shell to salvage its data"
+                            ? "the database file was corrupt and is kept as " + damaged
+                                    + "; use .recover in the sqlite3 shell to salvage its data"
                             : "the database file is missing; restore the SQL database from a backup");
         }
     }

@@ -57,7 +57,9 @@ final class FormerData {
             }
             removeOldest(FormerDatabases.backups(database));
         } catch (IOException | RuntimeException e) {
-            log.warn("cannot convert the pre-restore data to a backup; the data is intact, and the next start retries", e);
+            log.warn(
+                    "cannot convert the pre-restore data to a backup; the data is intact, and the next start retries",
+                    e);
         }
     }
 

@@ -30,7 +30,8 @@ final class GrowingPool extends ThreadPoolExecutor {
 
     private static void haveWait(Runnable task, ThreadPoolExecutor pool, int waitingMax) {
         if (pool.getQueue().size() >= waitingMax) {
-            throw new RejectedExecutionException("the thread pool's queue is full: " + waitingMax + " tasks are waiting");
+            throw new RejectedExecutionException(
+                    "the thread pool's queue is full: " + waitingMax + " tasks are waiting");
         }
         if (!pool.isShutdown()) {
             pool.getQueue().add(task);

@@ -149,7 +149,8 @@ final class HashCheck {
         looks = seen;
         if (seen == LOOKS) {
             wrong.forEach((member, place) -> log.error(
-                    "{} has diverged from the majority of members at or before log index {}: it will stop" + " serving and be rebuilt from the leader's snapshot",
+                    "{} has diverged from the majority of members at or before log index {}: it will stop"
+                            + " serving and be rebuilt from the leader's snapshot",
                     name(member),
                     place));
         }
@@ -176,7 +177,8 @@ final class HashCheck {
             boolean another = othersNamed && !different.containsKey(member) && now.isMajorityWith(member, place);
             if (another || now.isSettledBeyond(place)) {
                 log.info(
-                        "clearing the CORRUPT alarm of {}: its data matches the majority, or the diverged member" + " has been identified",
+                        "clearing the CORRUPT alarm of {}: its data matches the majority, or the diverged member"
+                                + " has been identified",
                         name(member));
                 var unused = alarms.clearDifference(member);
             }
@@ -185,7 +187,10 @@ final class HashCheck {
 
     private void raise(long member, long place, Comparison now) {
         log.error(
-                "{} has diverged from another member at or before log index {}, and {} of {} voters match" + " its data: all writes are rejected. Start all members, then remove the diverged member" + " and let it join again. That is most likely the member that matches no other, unless the" + " others received their data from each other in a snapshot",
+                "{} has diverged from another member at or before log index {}, and {} of {} voters match"
+                        + " its data: all writes are rejected. Start all members, then remove the diverged member"
+                        + " and let it join again. That is most likely the member that matches no other, unless the"
+                        + " others received their data from each other in a snapshot",
                 name(member),
                 place,
                 now.alike(member, place),

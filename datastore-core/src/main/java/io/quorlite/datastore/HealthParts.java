@@ -120,7 +120,8 @@ record HealthParts(
             return new WriteRefusal("the CORRUPT alarm is raised: all writes are rejected until it is disarmed", true);
         }
         if (alarms.isRaised(Alarm.Type.NOSPACE)) {
-            return new WriteRefusal("the NOSPACE alarm is raised: writes that add data are rejected until it is disarmed", false);
+            return new WriteRefusal(
+                    "the NOSPACE alarm is raised: writes that add data are rejected until it is disarmed", false);
         }
         DatastoreException refusal = roomRefusal(SQL_GROWTH);
         return refusal == null ? null : new WriteRefusal(String.valueOf(refusal.getMessage()), false);

@@ -54,7 +54,8 @@ final class IndexQuota {
         return used + proposedBytes.get() + growth < quota.bytes()
                 ? null
                 : new DatastoreException(
-                        DatastoreException.Kind.OVERLOADED, "the writes in flight may exceed the key index's heap limit; retry");
+                        DatastoreException.Kind.OVERLOADED,
+                        "the writes in flight may exceed the key index's heap limit; retry");
     }
 
     /** Counts a write's growth until {@link #answered} is called. */
@@ -80,6 +81,9 @@ final class IndexQuota {
     }
 
     private String advice(long used) {
-        return "the key index uses " + used + " bytes of the heap, and writes that grow it are rejected at " + quota.bytes() + " bytes; delete keys, compact, write one key and compact again, or restart each member" + " with a heap of " + HeapLimits.heapFor(used) + " or more";
+        return "the key index uses " + used + " bytes of the heap, and writes that grow it are rejected at "
+                + quota.bytes()
+                + " bytes; delete keys, compact, write one key and compact again, or restart each member"
+                + " with a heap of " + HeapLimits.heapFor(used) + " or more";
     }
 }

@@ -95,7 +95,10 @@ final class Integrity implements AutoCloseable {
         try {
             state.outvoted().set();
         } catch (IOException e) {
-            log.warn("cannot mark the database as diverged on disk; after a restart, this member would serve" + " diverged data until the hash check detects it again", e);
+            log.warn(
+                    "cannot mark the database as diverged on disk; after a restart, this member would serve"
+                            + " diverged data until the hash check detects it again",
+                    e);
         }
         failure.accept(OutvotedMark.damage());
     }

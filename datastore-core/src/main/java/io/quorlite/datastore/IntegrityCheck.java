@@ -67,7 +67,8 @@ final class IntegrityCheck {
         try {
             check.run();
             log.warn(
-                    "{}: the database passed its integrity check. The failed read is a bug in Quorlite or in" + " its caller; please report it",
+                    "{}: the database passed its integrity check. The failed read is a bug in Quorlite or in"
+                            + " its caller; please report it",
                     name);
         } catch (DatastoreException outOfService) {
             log.debug("{} skipped the integrity check of its database: {}", name, outOfService.getMessage());

@@ -424,7 +424,9 @@ final class MemberNode implements AutoCloseable {
         if (replica.isApplying() || failure.isTelling()) {
             closing.begin();
         } else if (!closing.run(CLOSE_MAX)) {
-            String held = config.name() + " did not close within " + CLOSE_MAX.toSeconds() + " s because disk I/O is still in progress. " + config.directory() + " stays locked until the I/O finishes or this process exits";
+            String held = config.name() + " did not close within " + CLOSE_MAX.toSeconds()
+                    + " s because disk I/O is still in progress. " + config.directory()
+                    + " stays locked until the I/O finishes or this process exits";
             log.error(held);
             throw new DatastoreException(DatastoreException.Kind.TIMEOUT, held);
         }
@@ -447,7 +449,8 @@ final class MemberNode implements AutoCloseable {
         step(failures, threads::close);
         step(failures, state::close);
         if (written) {
-            log.error("{} stays locked until this process exits: the Raft log may still write to it", config.directory());
+            log.error(
+                    "{} stays locked until this process exits: the Raft log may still write to it", config.directory());
         } else {
             step(failures, directory::close);
         }

@@ -246,6 +246,8 @@ public final class MemberOrders {
     }
 
     private static DatastoreException unknown(DatastoreException refusal) {
-        return new DatastoreException(Kind.OUTCOME_UNKNOWN, "the membership change may have started, and its outcome is unknown: " + refusal.getMessage());
+        return new DatastoreException(
+                Kind.OUTCOME_UNKNOWN,
+                "the membership change may have started, and its outcome is unknown: " + refusal.getMessage());
     }
 }

@@ -30,8 +30,9 @@ final class NamedCommands {
     CompletableFuture<Outcome> propose(Caller caller, Command command) {
         boolean matters = auth.get().isEnabled() || (caller instanceof Caller.User && version.isAtLeast(0, 2));
         if (matters && caller instanceof Caller.Nobody) {
-            return CompletableFuture.failedFuture(
-                    new AuthException(AuthException.Kind.USER_NAME_EMPTY, "authentication is enabled, and the caller is not authenticated"));
+            return CompletableFuture.failedFuture(new AuthException(
+                    AuthException.Kind.USER_NAME_EMPTY,
+                    "authentication is enabled, and the caller is not authenticated"));
         }
         if (matters) {
             return proposer.proposeForClient(new Command.By(caller, command));

@@ -122,7 +122,8 @@ final class Proposer {
             DatastoreException refusal = refusal(bytes);
             if (refusal == null && !patient && isBehind(now)) {
                 refusal = new DatastoreException(
-                        Kind.OVERLOADED, "this member is overloaded: queued writes have waited half of the request timeout to be proposed");
+                        Kind.OVERLOADED,
+                        "this member is overloaded: queued writes have waited half of the request timeout to be proposed");
             }
             if (refusal != null) {
                 return CompletableFuture.failedFuture(refusal);
@@ -178,7 +179,11 @@ final class Proposer {
     void streamInterrupted() {
         synchronized (lock) {
             for (Pending command : pending.sent()) {
-                fail(command, unknown("the outcome is unknown: this member is installing a snapshot that may include the write"), later);
+                fail(
+                        command,
+                        unknown(
+                                "the outcome is unknown: this member is installing a snapshot that may include the write"),
+                        later);
             }
         }
     }
@@ -268,12 +273,15 @@ final class Proposer {
         }
         if (bytes > replication.entryBytesMax()) {
             return new DatastoreException(
-                    Kind.REQUEST_TOO_LARGE, "the request of " + bytes + " bytes exceeds the Raft log entry limit of " + replication.entryBytesMax() + " bytes");
+                    Kind.REQUEST_TOO_LARGE,
+                    "the request of " + bytes + " bytes exceeds the Raft log entry limit of "
+                            + replication.entryBytesMax() + " bytes");
         }
         if (pending.size() >= PENDING_MAX || pending.waitingBytes() + bytes > WAITING_BYTES_MAX) {
             return new DatastoreException(
                     Kind.OVERLOADED,
-                    "too many pending proposals: " + pending.size() + " are incomplete, and " + pending.waitingBytes() + " bytes are queued");
+                    "too many pending proposals: " + pending.size() + " are incomplete, and " + pending.waitingBytes()
+                            + " bytes are queued");
         }
         return null;
     }
@@ -290,7 +298,9 @@ final class Proposer {
         }
         return leaderless
                 ? new DatastoreException(Kind.NO_LEADER, "no leader within the request timeout")
-                : new DatastoreException(Kind.OVERLOADED, "this member is overloaded: the write was not proposed within the request timeout");
+                : new DatastoreException(
+                        Kind.OVERLOADED,
+                        "this member is overloaded: the write was not proposed within the request timeout");
     }
 
     private static DatastoreException unknown(String message) {
@@ -326,7 +336,8 @@ final class Proposer {
         } catch (RuntimeException | Error e) {
             // A bug or out of memory. The entry may have been sent, so its outcome must be reported as unknown.
             log.error("failed to propose a Raft log entry", e);
-            entry.unknown(new ReplicationException(ReplicationException.Kind.STOPPED, "failed to propose a Raft log entry"));
+            entry.unknown(
+                    new ReplicationException(ReplicationException.Kind.STOPPED, "failed to propose a Raft log entry"));
         }
     }
 

@@ -113,7 +113,9 @@ final class Rebuild implements AutoCloseable {
 
     static DatastoreException outOfService() {
         return DatastoreException.askAnother(
-                Kind.CORRUPT, "this member's data is corrupt and is being rebuilt from the leader's snapshot; retry on" + " another member");
+                Kind.CORRUPT,
+                "this member's data is corrupt and is being rebuilt from the leader's snapshot; retry on"
+                        + " another member");
     }
 
     /**
@@ -130,7 +132,8 @@ final class Rebuild implements AutoCloseable {
         try {
             atStart.get();
         } catch (ExecutionException e) {
-            throw new IOException("the corrupt database could not be replaced with the leader's snapshot", e.getCause());
+            throw new IOException(
+                    "the corrupt database could not be replaced with the leader's snapshot", e.getCause());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted while the corrupt database was being replaced", damage);
@@ -231,7 +234,8 @@ final class Rebuild implements AutoCloseable {
                 return PAUSE_MILLIS;
             }
             if (System.nanoTime() - restedNanos < 0 && state.outvoted().isSet()) {
-                told("this member diverged again soon after its last rebuild, so the next one is delayed;" + " check this machine for faults");
+                told("this member diverged again soon after its last rebuild, so the next one is delayed;"
+                        + " check this machine for faults");
                 return PAUSE_MILLIS;
             }
             long least = applied.get();

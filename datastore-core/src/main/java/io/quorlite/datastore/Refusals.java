@@ -116,7 +116,9 @@ final class Refusals {
                                 + " read fewer keys at a time, or give the member a larger heap")
                 : DatastoreException.resultTooLarge(
                         Kind.OVERLOADED,
-                        "other requests are using the " + e.limitBytes() + " bytes of memory for results; this request has changed nothing: retry, or read fewer" + " keys at a time");
+                        "other requests are using the " + e.limitBytes()
+                                + " bytes of memory for results; this request has changed nothing: retry, or read fewer"
+                                + " keys at a time");
     }
 
     static DatastoreException stopped() {

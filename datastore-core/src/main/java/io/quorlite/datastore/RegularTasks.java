@@ -29,7 +29,8 @@ final class RegularTasks {
     /** Registers a task that runs every {@code millis} ms, starting after one period. Call it before {@link #start}. */
     void every(long millis, Runnable work) {
         if (millis <= 0 || millis % TICK_MILLIS != 0) {
-            throw new IllegalArgumentException("the period of " + millis + " ms is not a positive multiple of " + TICK_MILLIS + " ms");
+            throw new IllegalArgumentException(
+                    "the period of " + millis + " ms is not a positive multiple of " + TICK_MILLIS + " ms");
         }
         tasks.add(new Task(millis / TICK_MILLIS, work));
     }

@@ -122,7 +122,8 @@ final class RestoreCalls {
         if (!verified.backup().databases().isEmpty() && !isAtLeastVersion02()) {
             throw new DatastoreException(
                     Kind.MEMBERSHIP,
-                    "the backup contains SQL databases, which cluster version " + version.current() + " does not support; finalize the upgrade first. Nothing was changed");
+                    "the backup contains SQL databases, which cluster version " + version.current()
+                            + " does not support; finalize the upgrade first. Nothing was changed");
         }
         long id = ThreadLocalRandom.current().nextLong();
         boolean loading = false;
@@ -188,17 +189,21 @@ final class RestoreCalls {
         if (!plan.silent().isEmpty() && !isAtLeastVersion02()) {
             throw new DatastoreException(
                     Kind.MEMBERSHIP,
-                    "no response from " + String.join(", ", plan.silent()) + ", which may still run version " + version.current() + " and would be stopped by a restore; upgrade and start all members first. Nothing was changed");
+                    "no response from " + String.join(", ", plan.silent()) + ", which may still run version "
+                            + version.current()
+                            + " and would be stopped by a restore; upgrade and start all members first. Nothing was changed");
         }
         if (!plan.silent().isEmpty() && !options.unreachableMembers()) {
             throw new DatastoreException(
                     Kind.MEMBERSHIP,
-                    "no response from " + String.join(", ", plan.silent()) + ", which may be down or run a version that does not support restores; nothing was changed");
+                    "no response from " + String.join(", ", plan.silent())
+                            + ", which may be down or run a version that does not support restores; nothing was changed");
         }
         if (!options.beforeFinalize() && !isAtLeastVersion02()) {
             throw new DatastoreException(
                     Kind.MEMBERSHIP,
-                    "a restore would prevent a downgrade to version " + version.current() + "; finalize the upgrade first. Nothing was changed");
+                    "a restore would prevent a downgrade to version " + version.current()
+                            + "; finalize the upgrade first. Nothing was changed");
         }
     }
 
@@ -212,7 +217,8 @@ final class RestoreCalls {
                 overtaken = !members.isAsked(question); // check after reading: a newer request may have cleared them
                 if (overtaken) {
                     throw new DatastoreException(
-                            Kind.OVERLOADED, "another member is running the preflight check for a restore; retry later");
+                            Kind.OVERLOADED,
+                            "another member is running the preflight check for a restore; retry later");
                 }
                 if (answers.size() == replication.members().size() || System.nanoTime() - end >= 0) {
                     return answers;
@@ -258,7 +264,8 @@ final class RestoreCalls {
     private static void require(boolean taken) {
         if (!taken) {
             throw new DatastoreException(
-                    Kind.OVERLOADED, "this restore was aborted because another restore has started, possibly on another member");
+                    Kind.OVERLOADED,
+                    "this restore was aborted because another restore has started, possibly on another member");
         }
     }
 }

@@ -62,7 +62,9 @@ final class RestoreProposals {
         } catch (DatastoreException e) {
             throw new DatastoreException(
                     Kind.OUTCOME_UNKNOWN,
-                    "the outcome of the restore is unknown (" + e.getMessage() + "): the backup has been loaded once the cluster's revision is " + load.revision() + " or above");
+                    "the outcome of the restore is unknown (" + e.getMessage()
+                            + "): the backup has been loaded once the cluster's revision is " + load.revision()
+                            + " or above");
         }
     }
 

@@ -33,7 +33,8 @@ final class SqlFiles {
     void write(SqlDatabase database, Path file) throws IOException {
         long bytes = database.bytes();
         if (!disk.canLend(bytes)) {
-            throw new NoRoomException("not enough disk space to export the database: it temporarily needs " + bytes + " bytes and " + disk.status().freeBytes() + " are free, which would leave too little for writes");
+            throw new NoRoomException("not enough disk space to export the database: it temporarily needs " + bytes
+                    + " bytes and " + disk.status().freeBytes() + " are free, which would leave too little for writes");
         }
         database.exportTo(file);
     }

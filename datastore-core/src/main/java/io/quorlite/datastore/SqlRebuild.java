@@ -138,7 +138,8 @@ final class SqlRebuild implements AutoCloseable {
             throw new IOException(
                     databases.lackingRoom().isEmpty()
                             ? "there is no other voter to send a snapshot"
-                            : "there is no other voter to send a snapshot; restart this member to replay the missing" + " writes from its Raft log");
+                            : "there is no other voter to send a snapshot; restart this member to replay the missing"
+                                    + " writes from its Raft log");
         }
         await(replication.fetchDatabase(applied.get(), copy -> install(copy, wanted)));
     }
@@ -163,7 +164,8 @@ final class SqlRebuild implements AutoCloseable {
             return replication.status().term() <= difference.term();
         }
         log.warn(
-                "{} resumes its SQL database {}: the majority of members match its result for commit" + " group {}, and the leader has diverged",
+                "{} resumes its SQL database {}: the majority of members match its result for commit"
+                        + " group {}, and the leader has diverged",
                 name,
                 Long.toHexString(id),
                 difference.sequence());

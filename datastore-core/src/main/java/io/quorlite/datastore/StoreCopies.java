@@ -94,7 +94,8 @@ final class StoreCopies {
             }
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS));
         }
-        throw new IOException("cannot take a snapshot: SQL databases were created or dropped during each of " + ATTEMPTS_MAX + " attempts");
+        throw new IOException("cannot take a snapshot: SQL databases were created or dropped during each of "
+                + ATTEMPTS_MAX + " attempts");
     }
 
     private static void requireKnown(Set<String> wanted, Collection<String> names) {
@@ -161,8 +162,10 @@ final class StoreCopies {
             }
             String wayOut = !database.needsCopy()
                     ? ""
-                    : "; if no other member has it, exclude it from the backup (backup create --without " + name + "), drop it, or restore a backup";
-            throw new IOException("the SQL database " + name + " cannot be copied on this member: " + e.getMessage() + wayOut, e);
+                    : "; if no other member has it, exclude it from the backup (backup create --without " + name
+                            + "), drop it, or restore a backup";
+            throw new IOException(
+                    "the SQL database " + name + " cannot be copied on this member: " + e.getMessage() + wayOut, e);
         }
     }
 

@@ -253,7 +253,11 @@ final class StoreReplica implements Replica {
 
     @Override
     public void leaderChanged(long leaderId, long term) {
-        log.info("{} observed a leader change leader={} term={}", name, leaderId == 0 ? "none" : MemberIdentity.hex(leaderId), term);
+        log.info(
+                "{} observed a leader change leader={} term={}",
+                name,
+                leaderId == 0 ? "none" : MemberIdentity.hex(leaderId),
+                term);
         counts.leaderChanged(leaderId);
         if (leaderId != 0) {
             afterwards(proposer::leaderKnown); // asynchronously: it proposes, and Raft may hold a lock here
@@ -270,7 +274,10 @@ final class StoreReplica implements Replica {
 
     @Override
     public void membersChanged(List<Member> members) {
-        log.info("{} observed a membership change; the members are {}", name, members.stream().map(Member::name).toList());
+        log.info(
+                "{} observed a membership change; the members are {}",
+                name,
+                members.stream().map(Member::name).toList());
         roles.wake();
     }
 
@@ -312,7 +319,9 @@ final class StoreReplica implements Replica {
 
     private void requireUndisputed() throws IOException {
         if (integrity.check().verdict() == Verdict.DIFFERENT) {
-            throw new IOException("the members' data has diverged, and no snapshots are sent until that is resolved; see" + " the CORRUPT alarm");
+            throw new IOException(
+                    "the members' data has diverged, and no snapshots are sent until that is resolved; see"
+                            + " the CORRUPT alarm");
         }
     }
 
@@ -350,7 +359,11 @@ final class StoreReplica implements Replica {
             counts.installing(false);
         }
         StorePosition position = state.position();
-        log.info("{} installed a snapshot appliedIndex={} revision={}", name, position.appliedIndex(), position.revision());
+        log.info(
+                "{} installed a snapshot appliedIndex={} revision={}",
+                name,
+                position.appliedIndex(),
+                position.revision());
         hub.rightsChanged();
         hub.reset(position.revision());
         sql.replaced();

@@ -273,8 +273,8 @@ final class StoreState implements AutoCloseable {
     void replaceDamaged(Path copy, long leastIndex) throws IOException {
         StorePosition position = stores.position(copy);
         if (position != null && position.appliedIndex() < leastIndex) {
-            throw new IOException(
-                    "the snapshot is too old: it ends at log index " + position.appliedIndex() + " but must include index " + leastIndex);
+            throw new IOException("the snapshot is too old: it ends at log index " + position.appliedIndex()
+                    + " but must include index " + leastIndex);
         }
         writing.lock();
         swapping.writeLock().lock();
@@ -496,7 +496,9 @@ final class StoreState implements AutoCloseable {
             store.clusterId(clusterId);
             store.commit(position.appliedIndex(), position.appliedTerm(), position.stateHash());
         } else if (position.clusterId() != clusterId) {
-            throw new IOException("the database " + file + " belongs to cluster " + MemberIdentity.hex(position.clusterId()) + ", but this member belongs to cluster " + MemberIdentity.hex(clusterId));
+            throw new IOException(
+                    "the database " + file + " belongs to cluster " + MemberIdentity.hex(position.clusterId())
+                            + ", but this member belongs to cluster " + MemberIdentity.hex(clusterId));
         }
     }
 

@@ -55,7 +55,8 @@ final class SuccessiveChanges {
     private CompletableFuture<Void> attempt(Supplier<CompletableFuture<Boolean>> attempt, long deadlineNanos) {
         if (nanoClock.getAsLong() - deadlineNanos >= 0) {
             return CompletableFuture.failedFuture(new DatastoreException(
-                    Kind.OVERLOADED, "the request timed out while waiting for concurrent changes to " + of + "; retry"));
+                    Kind.OVERLOADED,
+                    "the request timed out while waiting for concurrent changes to " + of + "; retry"));
         }
         return attempt.get()
                 .thenCompose(made -> made ? CompletableFuture.completedFuture(null) : attempt(attempt, deadlineNanos));

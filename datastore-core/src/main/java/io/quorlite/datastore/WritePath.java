@@ -88,7 +88,9 @@ final class WritePath {
 
     CompletableFuture<LeaseStatus> grantLease(long id, long ttlSeconds, Caller caller) {
         if (ttlSeconds > LeaseTable.TTL_SECONDS_MAX) {
-            return refused(Kind.LEASE_TTL_TOO_LARGE, "the lease TTL of " + ttlSeconds + " s exceeds the limit of " + LeaseTable.TTL_SECONDS_MAX + " s");
+            return refused(
+                    Kind.LEASE_TTL_TOO_LARGE,
+                    "the lease TTL of " + ttlSeconds + " s exceeds the limit of " + LeaseTable.TTL_SECONDS_MAX + " s");
         }
         // Generate the id before proposing, so that every replica gets the same one.
         long chosen = id != 0 ? id : ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
@@ -122,19 +124,23 @@ final class WritePath {
         }
         long bytes = CommandCost.payloadBytes(txn);
         if (bytes > config.requestBytesMax()) {
-            return refused(Kind.REQUEST_TOO_LARGE, "the request has " + bytes + " bytes; the limit is " + config.requestBytesMax());
+            return refused(
+                    Kind.REQUEST_TOO_LARGE,
+                    "the request has " + bytes + " bytes; the limit is " + config.requestBytesMax());
         }
         long changes = ChangeCount.atMost(txn, state::countAtOnce);
         if (changes > Revision.SUB_LIMIT) {
             return refused(
                     Kind.REQUEST_TOO_LARGE,
-                    "the request may change " + changes + " keys at once; the limit is " + Revision.SUB_LIMIT + ", so delete smaller ranges");
+                    "the request may change " + changes + " keys at once; the limit is " + Revision.SUB_LIMIT
+                            + ", so delete smaller ranges");
         }
         long scanned = WriteReads.scannedBytesAtMost(txn, this::scanBytes);
         if (scanned > SCANNED_BYTES_MAX && scanned > 2 * state.size().inUseBytes()) {
             return refused(
                     Kind.REQUEST_TOO_LARGE,
-                    "the transaction's comparisons and sorted ranges may scan " + scanned + " bytes; the limit is " + SCANNED_BYTES_MAX + " or twice the database size, so use fewer or smaller ranges");
+                    "the transaction's comparisons and sorted ranges may scan " + scanned + " bytes; the limit is "
+                            + SCANNED_BYTES_MAX + " or twice the database size, so use fewer or smaller ranges");
         }
         Supplier<CompletableFuture<T>> proposal = () ->
                 propose(caller, new Command.Write(txn), outcome -> answer.apply(((Outcome.Written) outcome).result()));
@@ -220,7 +226,8 @@ final class WritePath {
         }
         long lag = log.status().commitIndex() - log.applied().get();
         if (lag > config.applyLagMax()) {
-            return new DatastoreException(Kind.OVERLOADED, "this member is overloaded: " + lag + " committed entries are not applied yet");
+            return new DatastoreException(
+                    Kind.OVERLOADED, "this member is overloaded: " + lag + " committed entries are not applied yet");
         }
         if (health.alarms().isRaised(Alarm.Type.CORRUPT)) {
             return new DatastoreException(
@@ -228,11 +235,13 @@ final class WritePath {
         }
         if (growth > 0 && health.alarms().isRaised(Alarm.Type.NOSPACE)) {
             return new DatastoreException(
-                    Kind.NO_SPACE, "the NOSPACE alarm is raised: writes that add data are rejected until it is disarmed");
+                    Kind.NO_SPACE,
+                    "the NOSPACE alarm is raised: writes that add data are rejected until it is disarmed");
         }
         if (!health.quota().takes(state.size().inUseBytes(), growth)) {
             return new DatastoreException(
-                    Kind.NO_SPACE, "the database has reached its quota of " + health.quota().bytes() + " bytes");
+                    Kind.NO_SPACE,
+                    "the database has reached its quota of " + health.quota().bytes() + " bytes");
         }
         StorePosition position = state.position();
         DatastoreException noHeap =

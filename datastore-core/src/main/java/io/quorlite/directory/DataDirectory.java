@@ -91,7 +91,8 @@ public final class DataDirectory implements AutoCloseable {
     static DataDirectory openStopped(Path directory) throws IOException {
         Path root = located(directory);
         if (!Files.exists(root.resolve("VERSION")) || !Files.exists(root.resolve("identity"))) {
-            throw new IOException("the directory " + root + " contains no member data: its VERSION or identity file is missing");
+            throw new IOException(
+                    "the directory " + root + " contains no member data: its VERSION or identity file is missing");
         }
         DirectoryLock lock = DirectoryLock.take(root);
         try {
@@ -119,8 +120,9 @@ public final class DataDirectory implements AutoCloseable {
         if (File.separatorChar == '/'
                 && !charset.equals("UTF-8")
                 && !name.chars().allMatch(c -> c < 0x80)) {
-            throw new IOException(
-                    "cannot open " + name + ": the path is not ASCII, and this JVM encodes file names in its locale's character set " + charset + "; start the JVM with a UTF-8 locale, such as LC_ALL=C.UTF-8");
+            throw new IOException("cannot open " + name
+                    + ": the path is not ASCII, and this JVM encodes file names in its locale's character set "
+                    + charset + "; start the JVM with a UTF-8 locale, such as LC_ALL=C.UTF-8");
         }
         return directory.toAbsolutePath().normalize();
     }
@@ -259,7 +261,11 @@ public final class DataDirectory implements AutoCloseable {
         try {
             DurableFile.replace(root.resolve(REMOVED), (how + "\n").getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
-            log.error("cannot mark the data directory {} as removed from the cluster; the member can still" + " start, but the other members will reject it", root, e);
+            log.error(
+                    "cannot mark the data directory {} as removed from the cluster; the member can still"
+                            + " start, but the other members will reject it",
+                    root,
+                    e);
         }
     }
 
@@ -298,7 +304,10 @@ public final class DataDirectory implements AutoCloseable {
             }
             Files.deleteIfExists(root.resolve(FOUNDING));
         } catch (IOException e) {
-            log.warn("cannot record the cluster version in the data directory {}; this is retried at the next start", root, e);
+            log.warn(
+                    "cannot record the cluster version in the data directory {}; this is retried at the next start",
+                    root,
+                    e);
         }
     }
 
@@ -345,12 +354,16 @@ public final class DataDirectory implements AutoCloseable {
 
     private static void requireSame(Path root, String what, String stored, String configured) throws IOException {
         if (!stored.equals(configured)) {
-            throw new IOException("the data directory " + root + " belongs to another " + what + ": the stored value is " + stored + ", but the configured value is " + configured);
+            throw new IOException("the data directory " + root + " belongs to another " + what
+                    + ": the stored value is " + stored + ", but the configured value is " + configured);
         }
     }
 
     private static String describeCluster(MemberIdentity identity) {
-        return hex(identity.clusterId()) + " with initial members " + identity.initialMembers().stream().map(member -> member.name() + "=" + member.peerAddress()).toList();
+        return hex(identity.clusterId()) + " with initial members "
+                + identity.initialMembers().stream()
+                        .map(member -> member.name() + "=" + member.peerAddress())
+                        .toList();
     }
 
     private static String hex(long id) {

@@ -50,13 +50,21 @@ final class KeptDatabase {
         long first = member.firstIndex();
         long kept = StoppedMember.recordIndex(snapshot);
         if (first > kept + 1) {
-            log.warn("cannot roll back the database: the Raft log starts at index {}, but the saved copy needs" + " the entries from index {}", first, kept + 1);
+            log.warn(
+                    "cannot roll back the database: the Raft log starts at index {}, but the saved copy needs"
+                            + " the entries from index {}",
+                    first,
+                    kept + 1);
             return false;
         }
         long applied = applied(data);
         long last = member.position().lastIndex();
         if (applied > last) {
-            log.warn("cannot roll back the database: the Raft log ends at index {}, but the current database" + " has applied index {}", last, applied);
+            log.warn(
+                    "cannot roll back the database: the Raft log ends at index {}, but the current database"
+                            + " has applied index {}",
+                    last,
+                    applied);
             return false;
         }
         Path copy = data.staging().resolve("kept.db");

@@ -61,8 +61,9 @@ public record MemberIdentity(
         Member self = members.stream()
                 .filter(member -> member.name().equals(settings.name()))
                 .findFirst()
-                .orElseThrow(() ->
-                        new IllegalArgumentException("the member name '" + settings.name() + "' is not among the configured members " + members.stream().map(Member::name).toList()));
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "the member name '" + settings.name() + "' is not among the configured members "
+                                + members.stream().map(Member::name).toList()));
         long clusterId = StaticCluster.clusterId(settings.clusterToken(), members);
         return new MemberIdentity(
                 clusterId, settings.clusterToken(), self.id(), self.name(), members, settings.advertised(), false);
@@ -115,8 +116,9 @@ public record MemberIdentity(
                     .filter(member -> member.id() == memberId)
                     .map(Member::peerAddress)
                     .findFirst()
-                    .orElseThrow(() ->
-                            new IllegalArgumentException("a joining member needs an advertised peer address at which the other members can reach it"));
+                    .orElseThrow(
+                            () -> new IllegalArgumentException(
+                                    "a joining member needs an advertised peer address at which the other members can reach it"));
         }
         return new Member(memberId, name, told, false);
     }

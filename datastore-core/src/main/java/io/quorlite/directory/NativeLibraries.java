@@ -56,7 +56,8 @@ public final class NativeLibraries {
             }
         }
         LOG.warn(
-                "cannot load native libraries from {} or {}: neither directory allows execution; specify" + " one that does with -D{}=DIR",
+                "cannot load native libraries from {} or {}: neither directory allows execution; specify"
+                        + " one that does with -D{}=DIR",
                 temporary,
                 cache,
                 PREFERRED);

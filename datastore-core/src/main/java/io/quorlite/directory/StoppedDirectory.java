@@ -51,7 +51,9 @@ public final class StoppedDirectory implements AutoCloseable {
      */
     public static StoppedDirectory create(Path directory, MemberSettings settings, Filling filling) throws IOException {
         if (!settings.peers().isEmpty() || settings.invitation() != null) {
-            throw new IllegalArgumentException("a restored member must start as a single-node cluster, without peers or an invitation;" + " other members can join it afterwards");
+            throw new IllegalArgumentException(
+                    "a restored member must start as a single-node cluster, without peers or an invitation;"
+                            + " other members can join it afterwards");
         }
         MemberIdentity drawn = MemberIdentity.of(settings);
         DataDirectory data = DataDirectory.create(directory, drawn.ofSurvivor(drawn.clusterId()), filling);

@@ -49,7 +49,8 @@ final class SurvivingRounds {
         for (Map.Entry<Long, Long> each : had.entrySet()) {
             if (lacks(each, counted) > 0) {
                 log.warn(
-                        "SQL database {} continues without its last {} commit groups (batches of transactions)," + " which only the lost members had",
+                        "SQL database {} continues without its last {} commit groups (batches of transactions),"
+                                + " which only the lost members had",
                         Long.toHexString(each.getKey()),
                         lacks(each, counted));
             }

@@ -79,7 +79,10 @@ public final class DiskSpace {
         Volume volume = Volume.local(directory);
         SpaceReserve reserve = new SpaceReserve(directory);
         if (volume.freeBytes() < SpaceLimits.of(volume.totalBytes()).reserveBytes() && reserve.bytes() > 0) {
-            log.warn("only {} is free on the disk of {}; releasing the reserve file so that the node can start", words(volume.freeBytes()), directory);
+            log.warn(
+                    "only {} is free on the disk of {}; releasing the reserve file so that the node can start",
+                    words(volume.freeBytes()),
+                    directory);
             reserve.shrink(0);
         }
     }
@@ -259,7 +262,10 @@ public final class DiskSpace {
                     troubled = false;
                 } catch (IOException e) {
                     if (!troubled) {
-                        log.warn("{} cannot resize the reserve file that it keeps for a full disk: {}", name, e.toString());
+                        log.warn(
+                                "{} cannot resize the reserve file that it keeps for a full disk: {}",
+                                name,
+                                e.toString());
                     }
                     troubled = true;
                 } finally {
@@ -304,12 +310,15 @@ public final class DiskSpace {
             }
             case FULL ->
                 log.error(
-                        "{} rejects writes because its disk is nearly full: {} free. Reads, deletions and" + " compactions continue. Free disk space, or delete keys and compact; writes then resume" + " automatically",
+                        "{} rejects writes because its disk is nearly full: {} free. Reads, deletions and"
+                                + " compactions continue. Free disk space, or delete keys and compact; writes then resume"
+                                + " automatically",
                         name,
                         free);
             case NONE ->
                 log.error(
-                        "{} has stopped all writes: its disk is full and its reserve file is used up. Reads" + " continue. Free disk space; writes then resume automatically",
+                        "{} has stopped all writes: its disk is full and its reserve file is used up. Reads"
+                                + " continue. Free disk space; writes then resume automatically",
                         name);
         }
     }

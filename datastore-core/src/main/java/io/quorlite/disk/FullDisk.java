@@ -27,7 +27,9 @@ public final class FullDisk {
             return failure;
         }
         return new DiskFullException(
-                "the disk of " + directory + " is full. Acknowledged writes are safe. Free disk space and restart the node; the space" + " released from its reserve file may be enough to start it for reads and deletions",
+                "the disk of " + directory
+                        + " is full. Acknowledged writes are safe. Free disk space and restart the node; the space"
+                        + " released from its reserve file may be enough to start it for reads and deletions",
                 failure);
     }
 

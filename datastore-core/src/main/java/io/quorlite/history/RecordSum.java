@@ -31,7 +31,9 @@ final class RecordSum {
      */
     void verify(Meta meta) {
         if (records != meta.records() || sum != meta.recordSum()) {
-            throw new CorruptDatabaseException("the database does not match its meta row: found " + records + " records, expected " + meta.records() + (records == meta.records() ? " with different checksums" : ""));
+            throw new CorruptDatabaseException(
+                    "the database does not match its meta row: found " + records + " records, expected "
+                            + meta.records() + (records == meta.records() ? " with different checksums" : ""));
         }
     }
 }

@@ -104,8 +104,8 @@ final class Schema implements Tables<RowReader> {
         }
         long version = SqliteDatabase.number(connection, "PRAGMA user_version");
         if (version < 1 || version > LOADING) {
-            throw new StorageException(
-                    "the database has the unsupported schema version " + version + "; this release supports versions 1 to " + LOADING);
+            throw new StorageException("the database has the unsupported schema version " + version
+                    + "; this release supports versions 1 to " + LOADING);
         }
         return version;
     }

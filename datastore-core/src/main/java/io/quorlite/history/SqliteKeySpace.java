@@ -81,7 +81,8 @@ final class SqliteKeySpace implements KeySpace {
         writer.requireOpen();
         requireNext(revision);
         if (kv.modRevision() != revision.main()) {
-            throw new IllegalArgumentException("the modification revision does not match revision " + revision + ": " + kv);
+            throw new IllegalArgumentException(
+                    "the modification revision does not match revision " + revision + ": " + kv);
         }
         long packed = revision.packed();
         long checksum = writer.checksum().ofRow(packed, kv);
@@ -137,7 +138,8 @@ final class SqliteKeySpace implements KeySpace {
     public void complete(long main) {
         writer.requireOpen();
         if (main != Revision.mainOf(lastPacked) || main <= writer.revision()) {
-            throw new IllegalArgumentException("cannot complete revision " + main + ": the last change is at revision " + Revision.unpack(lastPacked) + ", and the store is at revision " + writer.revision());
+            throw new IllegalArgumentException("cannot complete revision " + main + ": the last change is at revision "
+                    + Revision.unpack(lastPacked) + ", and the store is at revision " + writer.revision());
         }
         writer.revision(main);
     }
@@ -146,7 +148,8 @@ final class SqliteKeySpace implements KeySpace {
     public void compact(long revision) {
         writer.requireOpen();
         if (revision <= writer.compactRevision() || revision > writer.revision()) {
-            throw new IllegalArgumentException("cannot compact to revision " + revision + ": the compacted revision is " + writer.compactRevision() + ", and the current revision is " + writer.revision());
+            throw new IllegalArgumentException("cannot compact to revision " + revision + ": the compacted revision is "
+                    + writer.compactRevision() + ", and the current revision is " + writer.revision());
         }
         writer.compactRevision(revision);
     }

@@ -61,7 +61,8 @@ final class SqliteStaging {
             Staging staging =
                     new Staging(row.getLong(1), row.getLong(2), row.getLong(3), row.getLong(4), row.getLong(5));
             if (row.getLong(6) != checksum(new Checksum(), staging)) {
-                throw new CorruptDatabaseException("the metadata row of the backup staged for restore fails its checksum");
+                throw new CorruptDatabaseException(
+                        "the metadata row of the backup staged for restore fails its checksum");
             }
             return staging;
         }
@@ -83,7 +84,8 @@ final class SqliteStaging {
             }
         }
         if (found.staged() != staging.staged() || found.hash() != staging.hash()) {
-            throw new CorruptDatabaseException("the backup staged for restore is corrupt: its size or hash does not match");
+            throw new CorruptDatabaseException(
+                    "the backup staged for restore is corrupt: its size or hash does not match");
         }
     }
 

@@ -69,7 +69,9 @@ final class StagedBackup {
      */
     private static void requireNewest(Connection connection, Staging staging) throws SQLException {
         if (!staging.equals(SqliteStaging.read(connection))) {
-            throw new StorageException("cannot load the staged backup: the database file lacks the latest transactions; another" + " process may have it open and block the WAL checkpoint");
+            throw new StorageException(
+                    "cannot load the staged backup: the database file lacks the latest transactions; another"
+                            + " process may have it open and block the WAL checkpoint");
         }
     }
 

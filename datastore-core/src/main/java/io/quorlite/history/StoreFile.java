@@ -168,7 +168,8 @@ public final class StoreFile {
             Meta meta = MetaTable.read(connection);
             long revision = meta.revision() + revisionsSkipped;
             if (revision > Revision.MAIN_MAX / 2) {
-                throw new IOException("cannot restore at revision " + revision + ": a new cluster must start at or below revision " + Revision.MAIN_MAX / 2);
+                throw new IOException("cannot restore at revision " + revision
+                        + ": a new cluster must start at or below revision " + Revision.MAIN_MAX / 2);
             }
             begin(
                     connection,

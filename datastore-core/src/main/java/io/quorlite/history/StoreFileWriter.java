@@ -90,7 +90,9 @@ public final class StoreFileWriter implements AutoCloseable {
     public void version(Revision revision, KeyValue kv) {
         long packed = revision.packed();
         if (packed <= last || kv.modRevision() != revision.main()) {
-            throw new IllegalArgumentException("the version at revision " + revision + " is out of order or has a different modification revision (previous revision: " + Revision.unpack(last) + "): " + kv);
+            throw new IllegalArgumentException("the version at revision " + revision
+                    + " is out of order or has a different modification revision (previous revision: "
+                    + Revision.unpack(last) + "): " + kv);
         }
         last = packed;
         try {

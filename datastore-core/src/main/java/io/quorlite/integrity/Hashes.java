@@ -91,7 +91,8 @@ public record Hashes(NavigableMap<Long, Long> byIndex, NavigableMap<Long, Long> 
         int members = source.hasRemaining() ? Byte.toUnsignedInt(source.get()) : 0;
         int rest = source.remaining() - members * Long.BYTES;
         if (rest < 0 || rest % BYTES != 0) {
-            throw new IllegalArgumentException("malformed list of hashes: invalid length of " + source.remaining() + " bytes");
+            throw new IllegalArgumentException(
+                    "malformed list of hashes: invalid length of " + source.remaining() + " bytes");
         }
         Set<Long> comparedWith = new TreeSet<>();
         for (int i = 0; i < members; i++) {

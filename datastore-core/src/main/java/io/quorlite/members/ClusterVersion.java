@@ -171,6 +171,7 @@ public final class ClusterVersion {
     private static Release decoded(SystemRecord known) {
         String text = new String(known.value().unsafeArray(), StandardCharsets.UTF_8);
         return Release.of(text)
-                .orElseThrow(() -> new IllegalStateException("the cluster version record is invalid: " + known.value()));
+                .orElseThrow(
+                        () -> new IllegalStateException("the cluster version record is invalid: " + known.value()));
     }
 }

@@ -151,7 +151,11 @@ public final class ExpectedMembers {
     private CompletableFuture<?> followed(ExpectedMember member, MemberChange change) {
         return replication.changeMember(change).whenComplete((done, failure) -> {
             if (failure != null) {
-                log.info("cannot add or promote the joining member {} at {} yet; will retry: {}", hex(member), member.address(), Reason.of(failure));
+                log.info(
+                        "cannot add or promote the joining member {} at {} yet; will retry: {}",
+                        hex(member),
+                        member.address(),
+                        Reason.of(failure));
             }
         });
     }

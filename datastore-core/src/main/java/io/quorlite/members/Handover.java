@@ -68,7 +68,10 @@ public final class Handover {
         return leadership(TRANSFERS_MAX, deadlineNanos)
                 .thenCompose(done -> vote(deadlineNanos))
                 .exceptionally(failure -> {
-                    log.info("{} is stopping without completing its leadership and voter handover: {}", name, Reason.of(failure));
+                    log.info(
+                            "{} is stopping without completing its leadership and voter handover: {}",
+                            name,
+                            Reason.of(failure));
                     return null;
                 });
     }
@@ -105,7 +108,11 @@ public final class Handover {
     private CompletableFuture<Void> voteless(long deadlineNanos) {
         boolean gone = !votes();
         if (gone || isOver(deadlineNanos)) {
-            log.info(gone ? "{} is no longer a voter" : "{} is stopping while still a voter: no member replaced it before the timeout", name);
+            log.info(
+                    gone
+                            ? "{} is no longer a voter"
+                            : "{} is stopping while still a voter: no member replaced it before the timeout",
+                    name);
             return CompletableFuture.completedFuture(null);
         }
         CompletableFuture<Void> done = new CompletableFuture<>();

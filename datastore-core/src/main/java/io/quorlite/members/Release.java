@@ -37,11 +37,13 @@ public record Release(int major, int minor) implements Comparable<Release> {
      */
     public @Nullable String obstacle(Release cluster) {
         if (compareTo(cluster) < 0) {
-            return "version " + this + " cannot read the data of a cluster of version " + cluster + "; install version " + cluster;
+            return "version " + this + " cannot read the data of a cluster of version " + cluster + "; install version "
+                    + cluster;
         }
         Release next = new Release(cluster.major, cluster.minor + 1);
         if (compareTo(next) > 0) {
-            return "version " + this + " does not work with a cluster of version " + cluster + ": an upgrade cannot skip a minor version; upgrade to version " + next + " first";
+            return "version " + this + " does not work with a cluster of version " + cluster
+                    + ": an upgrade cannot skip a minor version; upgrade to version " + next + " first";
         }
         return null;
     }

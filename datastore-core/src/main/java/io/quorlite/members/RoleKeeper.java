@@ -183,7 +183,10 @@ public final class RoleKeeper {
         OptionalLong successor = RolePlanner.successor(members);
         if (successor.isPresent() && !isAside(successor.getAsLong())) {
             long id = successor.getAsLong();
-            log.info("{} is transferring leadership to {} because it should not remain the leader", name, view.nameOf(id));
+            log.info(
+                    "{} is transferring leadership to {} because it should not remain the leader",
+                    name,
+                    view.nameOf(id));
             return followed(id, replication.transferLeadership(id));
         }
         RoleChange change = RolePlanner.next(members, targets).orElse(null);

@@ -84,7 +84,8 @@ public final class VersionKeeper implements MemberBelongings {
     private static ReplicationException refusal(List<Member> silent) {
         String reason = silent.isEmpty()
                 ? "concurrent changes by other members kept interrupting the version check; retry"
-                : silent.stream().map(Member::name).collect(Collectors.joining(", ")) + (silent.size() == 1 ? " has" : " have") + " not confirmed running version " + Release.THIS;
+                : silent.stream().map(Member::name).collect(Collectors.joining(", "))
+                        + (silent.size() == 1 ? " has" : " have") + " not confirmed running version " + Release.THIS;
         return new ReplicationException(ReplicationException.Kind.MEMBERSHIP, reason);
     }
 

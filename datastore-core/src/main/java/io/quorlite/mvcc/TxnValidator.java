@@ -57,7 +57,8 @@ public final class TxnValidator {
         if (operations > operationsMax || depth > Txn.DEPTH_MAX) {
             throw new InvalidRequestException(
                     Kind.TOO_MANY_OPERATIONS,
-                    "the transaction has too many operations or is nested too deeply: " + operations + " operations at depth " + depth + ", with a remaining limit of " + operationsMax);
+                    "the transaction has too many operations or is nested too deeply: " + operations
+                            + " operations at depth " + depth + ", with a remaining limit of " + operationsMax);
         }
         for (Compare compare : txn.compares()) {
             requireKey(compare.range().from());
@@ -148,7 +149,8 @@ public final class TxnValidator {
 
         void addPut(Bytes key) {
             if (deletions.contains(key) || !puts.add(key)) {
-                throw new InvalidRequestException(Kind.DUPLICATE_KEY, "key " + key + " is written twice in one transaction");
+                throw new InvalidRequestException(
+                        Kind.DUPLICATE_KEY, "key " + key + " is written twice in one transaction");
             }
         }
     }

@@ -48,7 +48,8 @@ final class Answer {
     static Answer decode(byte[] bytes) {
         if (bytes.length == 0 || bytes[0] < 0 || bytes[0] >= Outcome.values().length) {
             return new Answer(
-                    Outcome.UNKNOWN, "TIMEOUT\nreceived a malformed response from another member".getBytes(StandardCharsets.UTF_8));
+                    Outcome.UNKNOWN,
+                    "TIMEOUT\nreceived a malformed response from another member".getBytes(StandardCharsets.UTF_8));
         }
         byte[] value = new byte[bytes.length - 1];
         System.arraycopy(bytes, 1, value, 0, value.length);

@@ -61,7 +61,8 @@ final class ChangeSteps {
                     return;
                 }
                 if (System.nanoTime() > deadline) {
-                    throw new ReplicationException(Kind.TIMEOUT, what + ": timed out and may still take effect; check the member list later");
+                    throw new ReplicationException(
+                            Kind.TIMEOUT, what + ": timed out and may still take effect; check the member list later");
                 }
                 nudge();
                 pause(answer, effect);
@@ -116,7 +117,8 @@ final class ChangeSteps {
                 throw failure(what, status);
             }
         } catch (TimeoutException e) {
-            throw new ReplicationException(Kind.TIMEOUT, what + ": timed out and may still take effect; check the member list later");
+            throw new ReplicationException(
+                    Kind.TIMEOUT, what + ": timed out and may still take effect; check the member list later");
         } catch (ExecutionException e) {
             throw new IllegalStateException(e);
         }

@@ -221,8 +221,9 @@ final class CopyReceiver implements InstallGate, SnapshotStore.Copies {
 
         @Override
         public void askAgain() {
-            done.completeExceptionally(
-                    new ReplicationException(ReplicationException.Kind.TIMEOUT, "the snapshot download failed or was superseded; the request must be retried"));
+            done.completeExceptionally(new ReplicationException(
+                    ReplicationException.Kind.TIMEOUT,
+                    "the snapshot download failed or was superseded; the request must be retried"));
         }
     }
 

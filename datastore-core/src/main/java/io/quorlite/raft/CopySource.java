@@ -197,8 +197,8 @@ final class CopySource {
         int wanted = Math.min(in.getInt(), bytesMax);
         Copy copy = copies.get(copyId);
         if (copy == null || !copy.ready || offset < 0 || offset >= copy.length || wanted < 1) {
-            reply.send(Answer.failed(
-                    new ReplicationException(Kind.NOT_LEADER, "snapshot " + copyId + " is unavailable or has no data at offset " + offset)));
+            reply.send(Answer.failed(new ReplicationException(
+                    Kind.NOT_LEADER, "snapshot " + copyId + " is unavailable or has no data at offset " + offset)));
             return;
         }
         copy.users.add(from);

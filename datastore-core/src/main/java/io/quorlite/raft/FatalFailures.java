@@ -28,7 +28,8 @@ final class FatalFailures {
         if (failed.compareAndSet(false, true)) {
             first = cause;
             if (DiskFullException.isBehind(cause)) {
-                LOG.debug("{} is stopping because its disk is full", name, cause); // a higher layer logs this in one line
+                LOG.debug(
+                        "{} is stopping because its disk is full", name, cause); // a higher layer logs this in one line
             } else if (!(cause instanceof RemovedFromClusterException)) {
                 // a removal is not a fault, and a higher layer logs it
                 LOG.error("{} is stopping after a fatal error: {}", name, cause.toString(), cause);

@@ -91,7 +91,9 @@ final class LeaderWatch implements PeerListener {
 
     private void gone(Leadership.View view) {
         if (isGone(view)) {
-            LOG.info("the leader {} is unreachable: its connections closed and it accepts no new ones", MemberIds.text(view.leaderId()));
+            LOG.info(
+                    "the leader {} is unreachable: its connections closed and it accepts no new ones",
+                    MemberIds.text(view.leaderId()));
             patience.leaderGone(true);
             if (!isGone(view)) {
                 patience.leaderGone(false); // the leader reconnected or was replaced in the meantime

@@ -34,7 +34,10 @@ final class LostTail implements Suffrage {
         this.missing = appliedIndex > lastIndex;
         if (missing) {
             LOG.warn(
-                    "the Raft log of {} ends at index {}, but its database has applied index {}. Until a" + " leader resends the missing entries, this node does not stand for election or vote for" + " candidates that lack them. If all nodes that have the entries are permanently lost," + " recover from this node's database: node-agent recover",
+                    "the Raft log of {} ends at index {}, but its database has applied index {}. Until a"
+                            + " leader resends the missing entries, this node does not stand for election or vote for"
+                            + " candidates that lack them. If all nodes that have the entries are permanently lost,"
+                            + " recover from this node's database: node-agent recover",
                     name,
                     lastIndex,
                     appliedIndex);
@@ -50,7 +53,10 @@ final class LostTail implements Suffrage {
     public boolean mayStand() {
         if (missing && log.durableLastIndex() >= appliedIndex) {
             missing = false;
-            LOG.info("the Raft log of {} again contains all entries that its database has applied, up to index {}", name, appliedIndex);
+            LOG.info(
+                    "the Raft log of {} again contains all entries that its database has applied, up to index {}",
+                    name,
+                    appliedIndex);
         }
         return !missing;
     }

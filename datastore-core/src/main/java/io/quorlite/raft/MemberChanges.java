@@ -82,7 +82,8 @@ final class MemberChanges {
             return result;
         }
         if (!busy.compareAndSet(false, true)) {
-            result.completeExceptionally(new ReplicationException(Kind.OVERLOADED, "another membership change is in progress"));
+            result.completeExceptionally(
+                    new ReplicationException(Kind.OVERLOADED, "another membership change is in progress"));
             return result;
         }
         worker.execute(() -> {
@@ -166,7 +167,9 @@ final class MemberChanges {
         }
         try {
             for (long id : joined) {
-                LOG.info("adding member {} back as a learner after an interrupted promotion or demotion", MemberIds.text(id));
+                LOG.info(
+                        "adding member {} back as a learner after an interrupted promotion or demotion",
+                        MemberIds.text(id));
                 membership.expect(id);
                 putBack(id, PeerIds.of(id));
             }
@@ -192,7 +195,9 @@ final class MemberChanges {
         requireNew(member);
         if (!node.listLearners().contains(peer)) {
             requireReachable(member);
-            steps.append("replicate the address of new member " + member.name(), membership.registry().entryWith(member));
+            steps.append(
+                    "replicate the address of new member " + member.name(),
+                    membership.registry().entryWith(member));
         }
         steps.run(
                 "add learner " + member.name(),
@@ -272,7 +277,8 @@ final class MemberChanges {
         if (!caughtUp) {
             throw refused(
                     progress.alive(memberId)
-                            ? name(memberId) + " has not caught up: its log is at index " + progress.matchIndex(memberId) + " of " + wanted
+                            ? name(memberId) + " has not caught up: its log is at index "
+                                    + progress.matchIndex(memberId) + " of " + wanted
                             : name(memberId) + " is not responding");
         }
     }
@@ -357,7 +363,9 @@ final class MemberChanges {
                 .filter(id -> !progress.heardSince(id, asked))
                 .toList();
         if (!steps.await(ANSWER_MILLIS_MAX, () -> silent.get().size() * 2 < voters.size())) {
-            throw refused(what + ", too few of the " + voters.size() + " voters would be reachable for a quorum; not responding: " + silent.get().stream().map(this::name).toList());
+            throw refused(what + ", too few of the " + voters.size()
+                    + " voters would be reachable for a quorum; not responding: "
+                    + silent.get().stream().map(this::name).toList());
         }
     }
 
@@ -380,7 +388,8 @@ final class MemberChanges {
     private void stand(long memberId, Standing standing) throws ReplicationException, InterruptedException {
         if (membership.registry().standing(memberId).compareTo(standing) < 0) {
             steps.append(
-                    "mark member " + name(memberId) + " as " + standing, membership.registry().entryOf(memberId, standing));
+                    "mark member " + name(memberId) + " as " + standing,
+                    membership.registry().entryOf(memberId, standing));
         }
     }
 

@@ -76,7 +76,8 @@ final class MemberRegistry {
             byte[] bytes = Files.readAllBytes(file);
             int length = bytes.length - CRC_BYTES;
             if (length < 0 || intAt(bytes, length) != Crc.of(bytes, 0, length)) {
-                throw new CorruptLogException("the member list in " + file + " is corrupt: its checksum does not match");
+                throw new CorruptLogException(
+                        "the member list in " + file + " is corrupt: its checksum does not match");
             }
             registry.put(decode(Arrays.copyOf(bytes, length)));
         }
@@ -318,7 +319,8 @@ final class MemberRegistry {
         try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(list))) {
             int version = in.readInt();
             if (version != VERSION && version != VERSION_WITHOUT_STANDING) {
-                throw new CorruptLogException("the member list has the unsupported format version " + version + "; this release supports versions up to " + VERSION);
+                throw new CorruptLogException("the member list has the unsupported format version " + version
+                        + "; this release supports versions up to " + VERSION);
             }
             int count = count(in);
             List<Known> members = new ArrayList<>();

@@ -36,6 +36,7 @@ public final class NoDefaultStorage implements JRaftServiceFactory {
     }
 
     private static IllegalStateException none() {
-        return new IllegalStateException("the SOFAJRaft node options specify no storage factory, and there is no default");
+        return new IllegalStateException(
+                "the SOFAJRaft node options specify no storage factory, and there is no default");
     }
 }

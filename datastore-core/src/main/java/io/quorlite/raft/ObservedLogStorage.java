@@ -237,7 +237,8 @@ final class ObservedLogStorage implements LogStorage {
             return true;
         }
         LOG.error(
-                "refusing to discard the Raft log up to index {}: the database has durably applied only" + " up to index {}",
+                "refusing to discard the Raft log up to index {}: the database has durably applied only"
+                        + " up to index {}",
                 firstIndexKept - 1,
                 durableIndex);
         return false;

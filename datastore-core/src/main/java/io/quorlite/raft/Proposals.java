@@ -87,7 +87,9 @@ final class Proposals {
             reply.send(Answer.failed(
                     Outcome.REFUSED,
                     new ReplicationException(
-                            Kind.TOO_LARGE, "the log entry has " + entry.length + " bytes, which exceeds the leader's limit of " + entryBytesMax)));
+                            Kind.TOO_LARGE,
+                            "the log entry has " + entry.length + " bytes, which exceeds the leader's limit of "
+                                    + entryBytesMax)));
             return;
         }
         append(entry, term, new RemoteEnding(reply));
@@ -160,7 +162,8 @@ final class Proposals {
 
     private ReplicationException overloaded() {
         return new ReplicationException(
-                Kind.OVERLOADED, "too many proposals are in flight; the limit is " + entriesMax + " entries or " + bytesMax + " bytes");
+                Kind.OVERLOADED,
+                "too many proposals are in flight; the limit is " + entriesMax + " entries or " + bytesMax + " bytes");
     }
 
     private static ReplicationException notLeader(String detail) {

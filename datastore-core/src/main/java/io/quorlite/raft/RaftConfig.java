@@ -63,19 +63,23 @@ public record RaftConfig(
         long selfCount =
                 initialMembers.stream().filter(m -> m.id() == self.id()).count();
         if (!initialMembers.isEmpty() && selfCount != 1) {
-            throw new IllegalArgumentException("member " + self.name() + " must appear exactly once among the initial members");
+            throw new IllegalArgumentException(
+                    "member " + self.name() + " must appear exactly once among the initial members");
         }
         if (initialMembers.stream().mapToLong(Member::id).distinct().count() != initialMembers.size()) {
             throw new IllegalArgumentException("two initial members have the same id");
         }
         if (!networked && initialMembers.size() != 1) {
-            throw new IllegalArgumentException("without peer networking, " + self.name() + " must be the only initial member");
+            throw new IllegalArgumentException(
+                    "without peer networking, " + self.name() + " must be the only initial member");
         }
         if (electionTimeout.toMillis() < 50) {
             throw new IllegalArgumentException("the election timeout must be at least 50 ms: " + electionTimeout);
         }
         if (logTailEntries < 0 || snapshotEntries < 1 || entryBytesMax < 1 || inFlightEntriesMax < 1) {
-            throw new IllegalArgumentException("snapshotEntries, entryBytesMax and inFlightEntriesMax must be positive, and" + " logTailEntries must not be negative");
+            throw new IllegalArgumentException(
+                    "snapshotEntries, entryBytesMax and inFlightEntriesMax must be positive, and"
+                            + " logTailEntries must not be negative");
         }
     }
 

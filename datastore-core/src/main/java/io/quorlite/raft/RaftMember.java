@@ -219,7 +219,8 @@ final class RaftMember {
         peers.addListener(new LeaderWatch(
                 config.self().id(), leadership, membership, peers, patience, timer, config.electionTimeout()));
         copies.serve(peers);
-        CopyReceiver copied = Objects.requireNonNull(receiver, "the snapshot receiver must exist if there is a transport");
+        CopyReceiver copied =
+                Objects.requireNonNull(receiver, "the snapshot receiver must exist if there is a transport");
         copied.deleteLeftovers(copyOwner);
         NettyRpcServer rpc = new NettyRpcServer(peers, RPC_THREADS, suffrage(), copied);
         rpc.takeEntriesWhile(replica::hasRoom);
@@ -332,8 +333,8 @@ final class RaftMember {
     CompletableFuture<Void> fetchDatabase(long leastIndex, Replication.Installation installation) {
         Leadership.View view = leadership.view();
         if (receiver == null || view.leading() || view.leaderId() == 0) {
-            return CompletableFuture.failedFuture(
-                    new ReplicationException(Kind.NO_LEADER, "cannot download a snapshot: no other member is known to be the leader"));
+            return CompletableFuture.failedFuture(new ReplicationException(
+                    Kind.NO_LEADER, "cannot download a snapshot: no other member is known to be the leader"));
         }
         byte[] members = membership.registry().encoded();
         return receiver.fetch(new SnapshotUri(view.leaderId(), new byte[0], members), leastIndex, installation);
@@ -357,7 +358,9 @@ final class RaftMember {
         return transport == null || done.length <= transport.config().payloadBytesMax()
                 ? done
                 : Answer.failed(new ReplicationException(
-                        Kind.TOO_LARGE, "the response of " + answer.length + " bytes exceeds the size limit for messages between members"));
+                        Kind.TOO_LARGE,
+                        "the response of " + answer.length
+                                + " bytes exceeds the size limit for messages between members"));
     }
 
     ReplicationStatus status() {

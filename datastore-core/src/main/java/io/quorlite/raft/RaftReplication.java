@@ -187,11 +187,19 @@ public final class RaftReplication implements Replication {
             throws CorruptLogException {
         long applied = replica.appliedIndex();
         if (applied < recordIndex) {
-            throw new CorruptLogException("the database has applied index " + applied + ", but the Raft log is compacted up to index " + recordIndex + ": the database was replaced or lost; rebuild this member from its peers");
+            throw new CorruptLogException(
+                    "the database has applied index " + applied + ", but the Raft log is compacted up to index "
+                            + recordIndex + ": the database was replaced or lost; rebuild this member from its peers");
         }
         boolean lostVotes = config.networked() && term == 0;
         if (applied > 0 && (lostVotes || (alone && applied > Math.max(lastIndex, recordIndex)))) {
-            throw new CorruptLogException("the database has applied index " + applied + ", but the Raft log ends at index " + lastIndex + " in term " + term + ": the log was replaced or lost; " + (alone ? "no other voter has a copy of it. To continue with the data in the database, run:" + " node-agent recover force-single" : "rebuild this member from its peers"));
+            throw new CorruptLogException(
+                    "the database has applied index " + applied + ", but the Raft log ends at index " + lastIndex
+                            + " in term " + term + ": the log was replaced or lost; "
+                            + (alone
+                                    ? "no other voter has a copy of it. To continue with the data in the database, run:"
+                                            + " node-agent recover force-single"
+                                    : "rebuild this member from its peers"));
         }
     }
 
@@ -221,14 +229,17 @@ public final class RaftReplication implements Replication {
     @Override
     public void propose(byte[] entry, ProposalListener listener) {
         if (entry.length == 0 || MemberRegistry.isEntry(entry)) {
-            throw new IllegalArgumentException("cannot propose an empty entry or a member registry entry: both are reserved for the Raft layer");
+            throw new IllegalArgumentException(
+                    "cannot propose an empty entry or a member registry entry: both are reserved for the Raft layer");
         }
         RaftMember running = member;
         if (running == null || running.failed()) {
             listener.refused(stopped());
         } else if (entry.length > config.entryBytesMax()) {
             listener.refused(new ReplicationException(
-                    Kind.TOO_LARGE, "the log entry has " + entry.length + " bytes, which exceeds the limit of " + config.entryBytesMax()));
+                    Kind.TOO_LARGE,
+                    "the log entry has " + entry.length + " bytes, which exceeds the limit of "
+                            + config.entryBytesMax()));
         } else {
             running.proposals().propose(entry, listener);
         }
@@ -326,8 +337,8 @@ public final class RaftReplication implements Replication {
             return CompletableFuture.failedFuture(stopped());
         }
         if (!config.networked()) {
-            return CompletableFuture.failedFuture(
-                    new ReplicationException(Kind.MEMBERSHIP, "cannot change the membership: this member was started without a peer address"));
+            return CompletableFuture.failedFuture(new ReplicationException(
+                    Kind.MEMBERSHIP, "cannot change the membership: this member was started without a peer address"));
         }
         return running.changes().change(change);
     }

@@ -120,7 +120,9 @@ final class ReplicaStateMachine implements StateMachine {
             data = new byte[0]; // the replica sees an empty entry, like a leader's first entry
         }
         if (index == replica.appliedIndex() && entries.getTerm() != replica.appliedTerm()) {
-            throw new CorruptLogException("the database does not match the Raft log: it has applied entry " + index + " with term " + replica.appliedTerm() + ", but the log has that entry with term " + entries.getTerm());
+            throw new CorruptLogException(
+                    "the database does not match the Raft log: it has applied entry " + index + " with term "
+                            + replica.appliedTerm() + ", but the log has that entry with term " + entries.getTerm());
         }
         if (index > replica.completeIndex()) {
             batch.add(new CommittedEntry(index, entries.getTerm(), data));
@@ -273,7 +275,9 @@ final class ReplicaStateMachine implements StateMachine {
 
     private void requireDurable(SnapshotMeta meta) throws IOException {
         if (replica.appliedIndex() < meta.getLastIncludedIndex()) {
-            throw new CorruptLogException("the database has applied index " + replica.appliedIndex() + ", but the Raft log is compacted up to index " + meta.getLastIncludedIndex() + ": the database was replaced or lost; rebuild this member from its peers");
+            throw new CorruptLogException("the database has applied index " + replica.appliedIndex()
+                    + ", but the Raft log is compacted up to index " + meta.getLastIncludedIndex()
+                    + ": the database was replaced or lost; rebuild this member from its peers");
         }
         if (meta.getLastIncludedIndex() > store.lastIndex()) { // installed just now
             replica.awaitDone(meta.getLastIncludedIndex());

@@ -115,7 +115,11 @@ final class Snapshots {
         long durable = replica.persist();
         log.durablyApplied(durable);
         if (durable < index) {
-            return new Status(RaftError.EAGAIN, "the database is durable only up to index %d, but the snapshot needs index %d", durable, index);
+            return new Status(
+                    RaftError.EAGAIN,
+                    "the database is durable only up to index %d, but the snapshot needs index %d",
+                    durable,
+                    index);
         }
         // A leader may have applied entries that its own log is still writing. A record past the end of the log would
         // prevent a restart.
@@ -188,8 +192,8 @@ final class Snapshots {
     private void awaitCut(long firstIndex, CompletableFuture<Void> done) {
         for (long waited = 0; log.getFirstLogIndex() < firstIndex; waited += POLL_MILLIS) {
             if (waited > CUT_MILLIS_MAX || failures.failed()) {
-                done.completeExceptionally(
-                        new ReplicationException(Kind.TIMEOUT, "timed out or failed while compacting the Raft log up to index " + firstIndex));
+                done.completeExceptionally(new ReplicationException(
+                        Kind.TIMEOUT, "timed out or failed while compacting the Raft log up to index " + firstIndex));
                 return;
             }
             sleep();
@@ -199,7 +203,8 @@ final class Snapshots {
 
     private static ReplicationException failure(Status status) {
         Kind kind = status.getRaftError() == RaftError.EBUSY ? Kind.OVERLOADED : Kind.STOPPED;
-        return new ReplicationException(kind, "cannot take a snapshot to compact the Raft log: " + status.getErrorMsg());
+        return new ReplicationException(
+                kind, "cannot take a snapshot to compact the Raft log: " + status.getErrorMsg());
     }
 
     private static void sleep() {

@@ -77,8 +77,8 @@ final class Transfers {
             return result;
         }
         timer.schedule(
-                () -> result.completeExceptionally(
-                        new ReplicationException(Kind.TIMEOUT, "the leadership transfer timed out after " + timeout.toMillis() + " ms")),
+                () -> result.completeExceptionally(new ReplicationException(
+                        Kind.TIMEOUT, "the leadership transfer timed out after " + timeout.toMillis() + " ms")),
                 timeout.toMillis(),
                 TimeUnit.MILLISECONDS);
         return result;
@@ -90,7 +90,8 @@ final class Transfers {
             return;
         }
         if (view.leaderId() == selfId) {
-            waiting.completeExceptionally(new ReplicationException(Kind.TIMEOUT, "the leadership transfer failed: the previous leader is the leader again"));
+            waiting.completeExceptionally(new ReplicationException(
+                    Kind.TIMEOUT, "the leadership transfer failed: the previous leader is the leader again"));
         } else {
             waiting.complete(null);
         }

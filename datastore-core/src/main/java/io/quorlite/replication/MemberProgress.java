@@ -12,6 +12,10 @@ public record MemberProgress(long memberId, long matchIndex, long silentMillis, 
     /** Returns a one-line summary for messages and logs. */
     @Override
     public String toString() {
-        return "member " + Member.hex(memberId) + ": match index " + matchIndex + ", " + (silentMillis == Long.MAX_VALUE ? "no response in this term" : "last response " + silentMillis + " ms ago") + (copying ? ", receiving a snapshot" : "");
+        return "member " + Member.hex(memberId) + ": match index " + matchIndex + ", "
+                + (silentMillis == Long.MAX_VALUE
+                        ? "no response in this term"
+                        : "last response " + silentMillis + " ms ago")
+                + (copying ? ", receiving a snapshot" : "");
     }
 }

@@ -129,8 +129,8 @@ public interface Replication extends AutoCloseable {
      *     is no leader, this member is the leader, or the transfer fails
      */
     default CompletableFuture<Void> fetchDatabase(long leastIndex, Installation installation) {
-        return CompletableFuture.failedFuture(
-                new ReplicationException(ReplicationException.Kind.MEMBERSHIP, "there is no other member to fetch a snapshot from"));
+        return CompletableFuture.failedFuture(new ReplicationException(
+                ReplicationException.Kind.MEMBERSHIP, "there is no other member to fetch a snapshot from"));
     }
 
     /**

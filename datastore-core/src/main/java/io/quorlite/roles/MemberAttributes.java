@@ -28,7 +28,8 @@ public record MemberAttributes(
         boolean stopping) {
     public MemberAttributes {
         if (failureDomain.indexOf('\n') >= 0) {
-            throw new IllegalArgumentException("a failure domain must not contain a line break: " + Bytes.utf8(failureDomain));
+            throw new IllegalArgumentException(
+                    "a failure domain must not contain a line break: " + Bytes.utf8(failureDomain));
         }
     }
 

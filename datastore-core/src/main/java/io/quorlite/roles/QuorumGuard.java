@@ -81,26 +81,31 @@ public final class QuorumGuard {
         return members.size() == 1
                 ? "Refused: " + name + " holds the only copy of the data; " + action.verb
                         + " it would delete the cluster. To wipe it: node-agent reset"
-                : "Refused: " + name + " is the only voter; " + action.verb + " it would leave the cluster without voters. Wait until another node is promoted, or" + " promote one first.";
+                : "Refused: " + name + " is the only voter; " + action.verb
+                        + " it would leave the cluster without voters. Wait until another node is promoted, or"
+                        + " promote one first.";
     }
 
     private String wouldLoseQuorum(Action action, long memberId, long alive, int needed, List<RoleMember> others) {
         return String.format(
                 Locale.ROOT,
-                "Refused: %s %s would leave %d of the %d healthy voters needed for a quorum. %s" + " To override: --force (may lose quorum).",
+                "Refused: %s %s would leave %d of the %d healthy voters needed for a quorum. %s"
+                        + " To override: --force (may lose quorum).",
                 action.verb,
                 names.apply(memberId),
                 alive,
                 needed,
                 action == Action.SHUT_OUT && refusal(Action.REMOVE, memberId).isEmpty()
-                        ? "Remove the node instead, which also rejects its connections: node-agent remove-node " + names.apply(memberId) + "."
+                        ? "Remove the node instead, which also rejects its connections: node-agent remove-node "
+                                + names.apply(memberId) + "."
                         : wayBack(others) + " or add a node first.");
     }
 
     private String withoutMajority(List<RoleMember> voters) {
         return String.format(
                 Locale.ROOT,
-                "Refused: the cluster has %d of the %d healthy voters needed for a quorum, so no" + " membership change can be committed. %s or see: node-agent recover force-single",
+                "Refused: the cluster has %d of the %d healthy voters needed for a quorum, so no"
+                        + " membership change can be committed. %s or see: node-agent recover force-single",
                 alive(voters),
                 voters.size() / 2 + 1,
                 wayBack(voters));

@@ -115,7 +115,10 @@ public final class RolePlanner {
                 .orElse(null);
         return best == null
                 ? null
-                : promote(best, unfit, "only " + fitVoters.size() + " of the target of " + votersWanted + " voters are available");
+                : promote(
+                        best,
+                        unfit,
+                        "only " + fitVoters.size() + " of the target of " + votersWanted + " voters are available");
     }
 
     /** Demotes a surplus voter, starting with those that are offline, draining or pinned to another role. */
@@ -125,7 +128,9 @@ public final class RolePlanner {
             return unfit;
         }
         RoleMember dispensable = fitVoters.size() > votersWanted ? mostDispensable(null) : null;
-        return dispensable == null ? null : demote(dispensable, "the cluster has more voters than the target of " + votersWanted);
+        return dispensable == null
+                ? null
+                : demote(dispensable, "the cluster has more voters than the target of " + votersWanted);
     }
 
     private @Nullable RoleChange demoteUnfit(Predicate<RoleMember> among) {
@@ -158,7 +163,8 @@ public final class RolePlanner {
             return null;
         }
         String crowded = dispensable.failureDomain();
-        return promote(best, dispensable, "failure domain '" + crowded + "' has a disproportionate share of the voters");
+        return promote(
+                best, dispensable, "failure domain '" + crowded + "' has a disproportionate share of the voters");
     }
 
     /**
@@ -172,7 +178,9 @@ public final class RolePlanner {
         }
         return successorOf == null
                 ? null
-                : demote(successorOf, "the cluster has the maximum of " + VOTERS_MAX + " voters, and another node is to be promoted");
+                : demote(
+                        successorOf,
+                        "the cluster has the maximum of " + VOTERS_MAX + " voters, and another node is to be promoted");
     }
 
     private RoleChange demote(RoleMember voter, String reason) {
@@ -212,7 +220,9 @@ public final class RolePlanner {
         if (unfit.draining()) {
             return "it is draining or stopping";
         }
-        return unfit.online() ? "an operator pinned it to a non-voter role" : "it is offline, and enough other voters are available";
+        return unfit.online()
+                ? "an operator pinned it to a non-voter role"
+                : "it is offline, and enough other voters are available";
     }
 
     private int votersWanted() {
@@ -259,7 +269,8 @@ public final class RolePlanner {
                 .map(m -> new RoleChange(
                         m.id(),
                         Role.STANDBY,
-                        "only " + fitStandbys().size() + " of the target of " + targets.standbys() + " standbys are available"))
+                        "only " + fitStandbys().size() + " of the target of " + targets.standbys()
+                                + " standbys are available"))
                 .orElse(null);
     }
 
@@ -272,7 +283,8 @@ public final class RolePlanner {
                 .max(Comparator.comparing((RoleMember m) -> !fit.contains(m))
                         .thenComparing(m -> byDomain.getOrDefault(m.failureDomain(), 0))
                         .thenComparing(LIGHTEST_FIRST))
-                .map(m -> new RoleChange(m.id(), Role.SPARE, "the target of " + targets.standbys() + " standbys is met without it"))
+                .map(m -> new RoleChange(
+                        m.id(), Role.SPARE, "the target of " + targets.standbys() + " standbys is met without it"))
                 .orElse(null);
     }
 

@@ -49,6 +49,7 @@ public record RoleTargets(int voters, int standbys) {
                 .filter(line -> line.startsWith(name))
                 .map(line -> Integer.parseInt(line.substring(name.length())))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("the stored role targets lack the field " + name + " in " + lines));
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "the stored role targets lack the field " + name + " in " + lines));
     }
 }

@@ -85,7 +85,9 @@ interface Answers {
         static SqlFailure tooLarge() {
             return new SqlFailure(
                     SqlFailure.Kind.TOO_LARGE,
-                    "the result exceeds the limit of " + BYTES_MAX + " bytes for a read-write transaction; run the query in a read-only transaction or in" + " auto-commit mode");
+                    "the result exceeds the limit of " + BYTES_MAX
+                            + " bytes for a read-write transaction; run the query in a read-only transaction or in"
+                            + " auto-commit mode");
         }
 
         boolean isTooLarge() {

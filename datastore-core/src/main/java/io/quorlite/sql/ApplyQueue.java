@@ -94,7 +94,8 @@ final class ApplyQueue implements AutoCloseable {
                 while (done() < index) {
                     long left = endNanos - System.nanoTime();
                     if (closed) {
-                        throw new SqlFailure(SqlFailure.Kind.UNAVAILABLE, "the database is currently unavailable on this member");
+                        throw new SqlFailure(
+                                SqlFailure.Kind.UNAVAILABLE, "the database is currently unavailable on this member");
                     }
                     if (left <= 0) {
                         throw SqlFailure.conflict(

@@ -251,7 +251,9 @@ final class ClientSession implements Session {
             session.close();
             // CANCELLED would imply that the transaction is still open
             throw failure.kind() == SqlFailure.Kind.CANCELLED
-                    ? SqlFailure.conflict("the request was cancelled before it completed, and the transaction was rolled back;" + " retry the transaction")
+                    ? SqlFailure.conflict(
+                            "the request was cancelled before it completed, and the transaction was rolled back;"
+                                    + " retry the transaction")
                     : failure;
         }
     }
@@ -286,7 +288,8 @@ final class ClientSession implements Session {
 
     private static SessionException parameters(int wanted, int given) {
         return new SessionException(
-                Condition.PARAMETERS, "wrong number of parameter values: the SQL string needs " + wanted + ", but got " + given);
+                Condition.PARAMETERS,
+                "wrong number of parameter values: the SQL string needs " + wanted + ", but got " + given);
     }
 
     private Result one(SqlText text, @Nullable Object[] values, int pageRows) throws SqlFailure, SessionException {
@@ -446,7 +449,8 @@ final class ClientSession implements Session {
     /** Cancels the running call and rejects further calls, because the database is closing on this member. */
     void end() {
         ended = true;
-        alone("the database was closed on this member, and the transaction was rolled back; retry it on" + " another member");
+        alone("the database was closed on this member, and the transaction was rolled back; retry it on"
+                + " another member");
     }
 
     @Override

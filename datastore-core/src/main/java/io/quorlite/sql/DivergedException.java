@@ -10,7 +10,8 @@ final class DivergedException extends Exception {
     private final transient ResultDifference difference;
 
     DivergedException(long database, ResultDifference difference) {
-        super("the results of commit group " + difference.sequence() + " in database " + database + " differ from the leader's");
+        super("the results of commit group " + difference.sequence() + " in database " + database
+                + " differ from the leader's");
         this.difference = difference;
     }
 

@@ -54,11 +54,14 @@ public final class EmbeddedNodes implements SessionProvider {
 
     private static String nobody(String name) {
         String others = RUNNING.stream().map(Node::name).distinct().sorted().collect(Collectors.joining(", "));
-        return "no node named \"" + name + "\" is running in this process" + (others.isEmpty() ? ", nor is any other node" : "; running nodes: " + others);
+        return "no node named \"" + name + "\" is running in this process"
+                + (others.isEmpty() ? ", nor is any other node" : "; running nodes: " + others);
     }
 
     private static String several(List<Node> running) {
-        return running.size() + " nodes in this process are named \"" + running.get(0).name() + "\"; give each a unique name, or get the DataSource from the node's Datastore";
+        return running.size() + " nodes in this process are named \""
+                + running.get(0).name()
+                + "\"; give each a unique name, or get the DataSource from the node's Datastore";
     }
 
     private static boolean isCreating(DatabaseUrl url) {

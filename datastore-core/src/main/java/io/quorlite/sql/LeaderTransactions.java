@@ -190,7 +190,9 @@ final class LeaderTransactions {
         } catch (SqlFailure failure) {
             throw turn.kept || failure.kind() != SqlFailure.Kind.OUTCOME_UNKNOWN
                     ? failure
-                    : SqlFailure.conflict("replication was not confirmed, so the transaction may have read uncommitted data; it" + " changed nothing and is safe to retry");
+                    : SqlFailure.conflict(
+                            "replication was not confirmed, so the transaction may have read uncommitted data; it"
+                                    + " changed nothing and is safe to retry");
         }
     }
 
@@ -214,7 +216,8 @@ final class LeaderTransactions {
      */
     private static SqlFailure ofEnd(SqlFailure failure) {
         return failure.kind() == SqlFailure.Kind.CANCELLED
-                ? SqlFailure.conflict("the commit or rollback was cancelled, and the transaction was rolled back; retry the transaction")
+                ? SqlFailure.conflict(
+                        "the commit or rollback was cancelled, and the transaction was rolled back; retry the transaction")
                 : failure;
     }
 

@@ -66,7 +66,9 @@ final class OpenCursors {
         if (open.size() >= MAX) {
             rest.close();
             throw new SessionException(
-                    Condition.TOO_LARGE, "too many open result sets: the limit is " + MAX + " per connection; close some, or read them to the end");
+                    Condition.TOO_LARGE,
+                    "too many open result sets: the limit is " + MAX
+                            + " per connection; close some, or read them to the end");
         }
         open.put(++last, rest);
         return new Page(rows.subList(0, end), last);
@@ -83,7 +85,8 @@ final class OpenCursors {
     Page fetch(long cursor, int pageRows) throws SessionException, SqlFailure {
         Rest rest = open.remove(cursor);
         if (rest == null || rest.unread != null && rest.unread.isClosed()) {
-            throw new SessionException(Condition.CURSOR_ENDED, "the result set is closed, or its transaction has ended");
+            throw new SessionException(
+                    Condition.CURSOR_ENDED, "the result set is closed, or its transaction has ended");
         }
         if (rest.rows.isEmpty() && rest.unread != null) {
             List<@Nullable Object[]> rows = reading.read(rest.unread, pageRows, PAGE_BYTES);

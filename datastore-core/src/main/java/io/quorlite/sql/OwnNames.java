@@ -89,7 +89,9 @@ final class OwnNames {
     /** Rejects a reserved name, given without quotes. */
     static void refuseName(String name) throws SqlFailure {
         if (name.toLowerCase(Locale.ROOT).startsWith(PREFIX)) {
-            throw SqlFailure.refused("the name prefix " + PREFIX + " is reserved for internal use; choose another name, or pass a string with this prefix as" + " a parameter");
+            throw SqlFailure.refused("the name prefix " + PREFIX
+                    + " is reserved for internal use; choose another name, or pass a string with this prefix as"
+                    + " a parameter");
         }
     }
 

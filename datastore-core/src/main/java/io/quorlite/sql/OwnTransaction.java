@@ -248,7 +248,8 @@ final class OwnTransaction implements Transcript.Answering {
         if (bytes + cost > BYTES_MAX || kept.size() >= STATEMENTS_MAX) {
             throw new SqlFailure(
                     SqlFailure.Kind.TOO_LARGE,
-                    "the transaction exceeds the limit of " + STATEMENTS_MAX + " write statements or " + BYTES_MAX + " bytes, including parameters; commit more often, or use smaller batches");
+                    "the transaction exceeds the limit of " + STATEMENTS_MAX + " write statements or " + BYTES_MAX
+                            + " bytes, including parameters; commit more often, or use smaller batches");
         }
         return cost;
     }
@@ -277,7 +278,9 @@ final class OwnTransaction implements Transcript.Answering {
         if (lastOfAll || answers.isTooLarge()) {
             round.repeat(); // the whole group: ROLLBACK TO does not restore whether constraints are deferred
             throw lastOfAll
-                    ? SqlFailure.refused("cannot insert a row with the maximum rowid (9223372036854775807): SQLite would then" + " choose random rowids, which would differ between members")
+                    ? SqlFailure.refused(
+                            "cannot insert a row with the maximum rowid (9223372036854775807): SQLite would then"
+                                    + " choose random rowids, which would differ between members")
                     : Answers.Kept.tooLarge();
         }
     }

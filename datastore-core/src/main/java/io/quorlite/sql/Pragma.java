@@ -181,6 +181,8 @@ record Pragma(String name, @Nullable String argument) {
     }
 
     SqlFailure refusal() {
-        return SqlFailure.refused("PRAGMA " + name + " is not allowed here: the cluster manages SQLite's settings, which must be the same on" + " every member");
+        return SqlFailure.refused("PRAGMA " + name
+                + " is not allowed here: the cluster manages SQLite's settings, which must be the same on"
+                + " every member");
     }
 }

@@ -158,7 +158,10 @@ final class ResourceWatchdog {
                         sample.run,
                         SqlFailure.ofLimit(
                                 SqlFailure.NO_MEMORY,
-                                "the running SQL statements use " + grownBytes + " bytes of native memory, which exceeds their shared limit of " + NATIVE_BYTES_MAX + " bytes; aggregate fewer or smaller values, or retry later"));
+                                "the running SQL statements use " + grownBytes
+                                        + " bytes of native memory, which exceeds their shared limit of "
+                                        + NATIVE_BYTES_MAX
+                                        + " bytes; aggregate fewer or smaller values, or retry later"));
             }
         }
     }
@@ -176,7 +179,9 @@ final class ResourceWatchdog {
                         sample.run,
                         SqlFailure.ofLimit(
                                 SqlFailure.NO_SPACE,
-                                "the temporary files of SQL statements use " + bytes + " bytes, which exceeds their shared limit of " + limit + " bytes; sort fewer rows, add an index, free disk space or raise storage.sqlQuotaBytes"));
+                                "the temporary files of SQL statements use " + bytes
+                                        + " bytes, which exceeds their shared limit of " + limit
+                                        + " bytes; sort fewer rows, add an index, free disk space or raise storage.sqlQuotaBytes"));
             }
             sample.wroteSinceScan = false;
         }

@@ -34,7 +34,8 @@ final class RoundTable {
     RoundPosition read() throws SQLException {
         try (ResultSet row = read.executeQuery()) {
             if (!row.next() || row.getInt(1) != FORMAT) {
-                throw new CorruptDatabaseException("the internal table " + NAME + " is empty or has an unsupported format");
+                throw new CorruptDatabaseException(
+                        "the internal table " + NAME + " is empty or has an unsupported format");
             }
             return new RoundPosition(row.getLong(2), row.getLong(3), row.getLong(4), row.getLong(5));
         }

@@ -86,7 +86,8 @@ final class SessionMemory {
                                     + ", or increase the heap")
                     : SqlFailure.ofLimit(
                             SqlFailure.NO_MEMORY,
-                            "the SQL sessions of this member have reached their heap limit of " + bytesMax + " bytes; retry later, or " + remedy);
+                            "the SQL sessions of this member have reached their heap limit of " + bytesMax
+                                    + " bytes; retry later, or " + remedy);
         }
 
         /** Returns whether a page of a streamed result should end early, because little memory is left. */

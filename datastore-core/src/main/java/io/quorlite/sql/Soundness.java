@@ -92,7 +92,10 @@ final class Soundness implements Consumer<Throwable> {
     /** Takes the replica out of service until a snapshot replaces it. */
     void lost(String reason) {
         if (!needsCopy) {
-            log.error("the SQL database {} needs a snapshot from another member: the local replica {}", Long.toHexString(id), reason);
+            log.error(
+                    "the SQL database {} needs a snapshot from another member: the local replica {}",
+                    Long.toHexString(id),
+                    reason);
         }
         needsCopy = true;
     }
@@ -104,7 +107,8 @@ final class Soundness implements Consumer<Throwable> {
     /** Takes the replica out of service until more disk space is free. */
     void waitForRoom() {
         log.error(
-                "the SQL database {} is unavailable on this member: not enough disk space to apply" + " committed writes; free disk space, and the database resumes automatically",
+                "the SQL database {} is unavailable on this member: not enough disk space to apply"
+                        + " committed writes; free disk space, and the database resumes automatically",
                 Long.toHexString(id));
         lacksRoom = true;
     }
@@ -123,11 +127,14 @@ final class Soundness implements Consumer<Throwable> {
         if (lacksRoom) {
             throw new SqlFailure(
                     SqlFailure.Kind.UNAVAILABLE,
-                    "this member does not have enough disk space to apply committed writes to the database;" + " free disk space, or retry on another member");
+                    "this member does not have enough disk space to apply committed writes to the database;"
+                            + " free disk space, or retry on another member");
         }
         if (needsCopy) {
             throw new SqlFailure(
-                    SqlFailure.Kind.UNAVAILABLE, "this member's replica of the database is corrupt, incomplete or diverged, and is waiting" + " for a snapshot; retry on another member");
+                    SqlFailure.Kind.UNAVAILABLE,
+                    "this member's replica of the database is corrupt, incomplete or diverged, and is waiting"
+                            + " for a snapshot; retry on another member");
         }
     }
 }

@@ -223,7 +223,10 @@ public final class SqlDatabases implements AutoCloseable {
             removed.abandon(); // no checkpoint: the file is about to be deleted
             delete(each -> each == id);
         } catch (IOException | RuntimeException e) {
-            log.warn("cannot delete the files of the dropped SQL database {}; they will be deleted at the next start", Long.toHexString(id), e);
+            log.warn(
+                    "cannot delete the files of the dropped SQL database {}; they will be deleted at the next start",
+                    Long.toHexString(id),
+                    e);
         }
     }
 
@@ -365,7 +368,8 @@ public final class SqlDatabases implements AutoCloseable {
 
     private static void requireRest(SqlDatabase old, long copyIndex) throws IOException {
         if (old.undone().letGoIndex() > copyIndex) {
-            throw new IOException("too many writes arrived to buffer while the database was unavailable; a newer snapshot is needed");
+            throw new IOException(
+                    "too many writes arrived to buffer while the database was unavailable; a newer snapshot is needed");
         }
     }
 

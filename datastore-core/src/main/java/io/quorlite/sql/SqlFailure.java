@@ -75,7 +75,9 @@ public final class SqlFailure extends Exception {
 
     static SqlFailure unknown() {
         return new SqlFailure(
-                Kind.OUTCOME_UNKNOWN, "the outcome of the transaction is unknown because its replication was not confirmed; it" + " may have been committed, or may still be committed later");
+                Kind.OUTCOME_UNKNOWN,
+                "the outcome of the transaction is unknown because its replication was not confirmed; it"
+                        + " may have been committed, or may still be committed later");
     }
 
     static SqlFailure closedHere() {

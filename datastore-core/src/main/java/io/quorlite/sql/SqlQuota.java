@@ -68,7 +68,9 @@ public final class SqlQuota {
 
     WriteRefusal refusal() {
         return new WriteRefusal(
-                "the SQL databases have reached their quota of " + bytes + " bytes; delete rows to free space within a database, then run VACUUM to release it to" + " the other databases, or raise storage.sqlQuotaBytes on each node",
+                "the SQL databases have reached their quota of " + bytes
+                        + " bytes; delete rows to free space within a database, then run VACUUM to release it to"
+                        + " the other databases, or raise storage.sqlQuotaBytes on each node",
                 false);
     }
 }

@@ -89,7 +89,8 @@ final class SqlReaders implements AutoCloseable {
     private ReadConnection<SqlReader> lend() throws SqlFailure {
         try {
             if (!free.tryAcquire(WAIT_SECONDS_MAX, TimeUnit.SECONDS)) {
-                throw SqlFailure.conflict("too many concurrent read transactions: the limit is " + MAX + "; retry the transaction later");
+                throw SqlFailure.conflict(
+                        "too many concurrent read transactions: the limit is " + MAX + "; retry the transaction later");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -134,7 +135,8 @@ final class SqlReaders implements AutoCloseable {
      */
     Runnable keep(ReadConnection<SqlReader> connection) throws SqlFailure {
         if (!large.tryAcquire()) {
-            throw SqlFailure.conflict("too many large result sets are being read concurrently: the limit is " + LARGE_MAX + "; retry the query later");
+            throw SqlFailure.conflict("too many large result sets are being read concurrently: the limit is "
+                    + LARGE_MAX + "; retry the query later");
         }
         return () -> {
             large.release();
@@ -214,7 +216,10 @@ final class SqlReaders implements AutoCloseable {
         if (all) {
             free.release(MAX); // later callers then fail at once instead of waiting
         } else {
-            log.warn("a read transaction is still running {} s after its database began to close; leaving its" + " connection open", WAIT_SECONDS_MAX);
+            log.warn(
+                    "a read transaction is still running {} s after its database began to close; leaving its"
+                            + " connection open",
+                    WAIT_SECONDS_MAX);
         }
     }
 

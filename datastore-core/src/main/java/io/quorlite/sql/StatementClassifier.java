@@ -46,8 +46,11 @@ final class StatementClassifier {
     private static final Map<String, String> REFUSED_FUNCTIONS = Map.of(
             "sqlite_attach", "ATTACH is not replicated; open the other database by its own JDBC URL",
             "sqlite_detach", "DETACH is not replicated; open the other database by its own JDBC URL",
-            "load_extension", "load_extension() is not supported, because every member would need the same native library",
-            "fts3_tokenizer", "fts3_tokenizer() is not supported, because it accesses native code outside the database;" + " use SQLite's built-in tokenizers");
+            "load_extension",
+                    "load_extension() is not supported, because every member would need the same native library",
+            "fts3_tokenizer",
+                    "fts3_tokenizer() is not supported, because it accesses native code outside the database;"
+                            + " use SQLite's built-in tokenizers");
 
     private final Connection connection;
 
@@ -201,7 +204,8 @@ final class StatementClassifier {
         }
         if (program.writesTemp() && !verb.equals("ALTER")) {
             // ALTER also searches the temp schema for the renamed object
-            throw SqlFailure.refused("temporary tables and other TEMP objects are not supported, because they are not" + " replicated; use a regular table or a WITH clause");
+            throw SqlFailure.refused("temporary tables and other TEMP objects are not supported, because they are not"
+                    + " replicated; use a regular table or a WITH clause");
         }
         String savepoint = program.savepoint();
         if (savepoint != null) {
@@ -232,7 +236,8 @@ final class StatementClassifier {
 
     private static void refuse(Program program) throws SqlFailure {
         if (program.isVacuumInto()) {
-            throw SqlFailure.refused("VACUUM INTO is not supported, because it writes a file outside the database; use" + " \"node-agent backup\"");
+            throw SqlFailure.refused("VACUUM INTO is not supported, because it writes a file outside the database; use"
+                    + " \"node-agent backup\"");
         }
         for (Map.Entry<String, String> refused : REFUSED_FUNCTIONS.entrySet()) {
             if (program.calls(refused.getKey())) {
@@ -244,7 +249,8 @@ final class StatementClassifier {
     private static void refuseLocalFunctions(Program program) throws SqlFailure {
         for (String function : LOCAL_FUNCTIONS) {
             if (program.calls(function)) {
-                throw SqlFailure.refused(function + "() is not allowed in a write statement, because its result could differ between members");
+                throw SqlFailure.refused(function
+                        + "() is not allowed in a write statement, because its result could differ between members");
             }
         }
     }

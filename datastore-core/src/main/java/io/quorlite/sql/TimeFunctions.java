@@ -77,7 +77,8 @@ final class TimeFunctions {
         if (circumstances.isReplicated()
                 && modifier instanceof String text
                 && (text.equalsIgnoreCase("localtime") || text.equalsIgnoreCase("utc"))) {
-            throw SqlFailure.refused("the '" + text.toLowerCase(Locale.ROOT) + "' modifier is not allowed in a write statement, because members may have different time zones");
+            throw SqlFailure.refused("the '" + text.toLowerCase(Locale.ROOT)
+                    + "' modifier is not allowed in a write statement, because members may have different time zones");
         }
     }
 }

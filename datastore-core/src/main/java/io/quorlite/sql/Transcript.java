@@ -178,6 +178,7 @@ final class Transcript {
     }
 
     private static SqlFailure changed() {
-        return SqlFailure.conflict("serialization conflict: another transaction changed data that this transaction had read; retry it");
+        return SqlFailure.conflict(
+                "serialization conflict: another transaction changed data that this transaction had read; retry it");
     }
 }

@@ -174,7 +174,8 @@ final class WriterTurns {
                 if (closed != null) {
                     turn.lost = closed;
                 } else if (left <= 0) {
-                    turn.lost = SqlFailure.conflict("timed out after 10 s waiting for the write lock; retry the transaction");
+                    turn.lost = SqlFailure.conflict(
+                            "timed out after 10 s waiting for the write lock; retry the transaction");
                 }
                 if (turn.lost != null || turn.cancelled) {
                     throw turn.lost != null ? turn.lost : SqlFailure.cancelled();
@@ -543,7 +544,8 @@ final class WriterTurns {
             if (sealed != null && sealed.isSame(round)) { // use our field: the replica clears its own without the lock
                 use.begin(null); // our own group, so no transaction has to be aborted
             } else {
-                loseHolder(SqlFailure.conflict("the leader changed, and another leader's transaction committed first; retry the transaction"));
+                loseHolder(SqlFailure.conflict(
+                        "the leader changed, and another leader's transaction committed first; retry the transaction"));
                 // certain to have failed, even if applying the other group fails
                 finished.settle(SqlFailure.notLeading());
                 sealed = null;
@@ -597,7 +599,9 @@ final class WriterTurns {
     SqlFailure broken() {
         lock.lock();
         try {
-            SqlFailure reason = new SqlFailure(SqlFailure.Kind.UNAVAILABLE, "this member cannot write to the database after an internal or storage error");
+            SqlFailure reason = new SqlFailure(
+                    SqlFailure.Kind.UNAVAILABLE,
+                    "this member cannot write to the database after an internal or storage error");
             broken = reason;
             closed = reason;
             loseHolder(reason);

@@ -88,7 +88,8 @@ public final class DatabaseCopies {
         FileStore store = Files.getFileStore(directory);
         long free = store.getUsableSpace();
         if (free < length + length / FREE_SHARE && store.getTotalSpace() > 0) {
-            throw new NoRoomException("not enough disk space to copy the database: the copy needs " + length + " bytes plus a reserve of " + length / FREE_SHARE + ", and " + free + " are free");
+            throw new NoRoomException("not enough disk space to copy the database: the copy needs " + length
+                    + " bytes plus a reserve of " + length / FREE_SHARE + ", and " + free + " are free");
         }
     }
 

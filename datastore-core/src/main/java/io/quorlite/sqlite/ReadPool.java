@@ -71,7 +71,9 @@ public final class ReadPool<R> implements AutoCloseable {
             if (connection == null) {
                 // Closing a connection that is in use could crash the process. Leaving it open only costs a WAL
                 // recovery at the next start.
-                log.warn("a read is still running {} s after the database began to close; leaving its connection open", CLOSE_WAIT_SECONDS);
+                log.warn(
+                        "a read is still running {} s after the database began to close; leaving its connection open",
+                        CLOSE_WAIT_SECONDS);
                 return;
             }
             connection.close();

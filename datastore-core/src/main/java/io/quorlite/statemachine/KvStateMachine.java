@@ -243,12 +243,14 @@ public final class KvStateMachine {
         if (revision <= keys.compactRevision()) {
             throw new MvccException(
                     MvccException.Kind.COMPACTED,
-                    "revision " + revision + " is already compacted; the compacted revision is " + keys.compactRevision());
+                    "revision " + revision + " is already compacted; the compacted revision is "
+                            + keys.compactRevision());
         }
         if (revision > keys.currentRevision()) {
             throw new MvccException(
                     MvccException.Kind.FUTURE_REVISION,
-                    "revision " + revision + " is a future revision; the current revision is " + keys.currentRevision());
+                    "revision " + revision + " is a future revision; the current revision is "
+                            + keys.currentRevision());
         }
         keys.compact(revision);
         hash.compacted(revision);

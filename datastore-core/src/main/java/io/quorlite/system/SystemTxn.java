@@ -17,8 +17,9 @@ public record SystemTxn(List<Condition> conditions, List<Change> changes) {
         conditions = List.copyOf(conditions);
         changes = List.copyOf(changes);
         if (changes.isEmpty() || changes.size() > CHANGES_MAX || conditions.size() > CHANGES_MAX) {
-            throw new IllegalArgumentException(
-                    "a system transaction needs 1 to " + CHANGES_MAX + " changes and at most " + CHANGES_MAX + " conditions, but has " + changes.size() + " changes and " + conditions.size() + " conditions");
+            throw new IllegalArgumentException("a system transaction needs 1 to " + CHANGES_MAX
+                    + " changes and at most " + CHANGES_MAX + " conditions, but has " + changes.size() + " changes and "
+                    + conditions.size() + " conditions");
         }
         if (changes.stream().map(Change::name).distinct().count() != changes.size()) {
             throw new IllegalArgumentException("a system transaction must not change a record twice");
@@ -30,7 +31,8 @@ public record SystemTxn(List<Condition> conditions, List<Change> changes) {
         public Condition {
             requireName(name);
             if (version < 0) {
-                throw new IllegalArgumentException("the version of system record " + name + " must not be negative: " + version);
+                throw new IllegalArgumentException(
+                        "the version of system record " + name + " must not be negative: " + version);
             }
         }
     }
@@ -40,7 +42,8 @@ public record SystemTxn(List<Condition> conditions, List<Change> changes) {
         public Change {
             requireName(name);
             if (value != null && value.length() > VALUE_BYTES_MAX) {
-                throw new IllegalArgumentException("the value of system record " + name + " has " + value.length() + " bytes; the limit is " + VALUE_BYTES_MAX);
+                throw new IllegalArgumentException("the value of system record " + name + " has " + value.length()
+                        + " bytes; the limit is " + VALUE_BYTES_MAX);
             }
         }
     }
@@ -53,7 +56,8 @@ public record SystemTxn(List<Condition> conditions, List<Change> changes) {
     private static void requireName(String name) {
         boolean printable = name.chars().allMatch(c -> c > ' ' && c < 0x7F);
         if (name.isEmpty() || name.length() > NAME_LENGTH_MAX || !printable) {
-            throw new IllegalArgumentException("invalid system record name '" + Bytes.utf8(name) + "': use 1 to " + NAME_LENGTH_MAX + " printable ASCII characters without spaces");
+            throw new IllegalArgumentException("invalid system record name '" + Bytes.utf8(name) + "': use 1 to "
+                    + NAME_LENGTH_MAX + " printable ASCII characters without spaces");
         }
     }
 }

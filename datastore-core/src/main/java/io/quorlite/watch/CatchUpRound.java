@@ -101,7 +101,9 @@ record CatchUpRound(List<Watcher> watchers, long through) {
                         || (events.get(0).kv().modRevision() >= from
                                 && events.get(events.size() - 1).kv().modRevision() <= batch.throughMain()));
         if (!within) {
-            throw new IllegalStateException("the history read of revisions " + from + " to " + through + " returned a batch outside that range: it covers up to revision " + batch.throughMain() + " with " + events.size() + " events");
+            throw new IllegalStateException("the history read of revisions " + from + " to " + through
+                    + " returned a batch outside that range: it covers up to revision " + batch.throughMain() + " with "
+                    + events.size() + " events");
         }
     }
 

@@ -84,12 +84,13 @@ final class WatchTable {
 
     private void requireNext(long mainRevision, List<KeyEvent> events) {
         if (mainRevision != revision + 1) {
-            throw new IllegalStateException("revision " + mainRevision + " was published out of order, after revision " + revision);
+            throw new IllegalStateException(
+                    "revision " + mainRevision + " was published out of order, after revision " + revision);
         }
         for (KeyEvent event : events) {
             if (event.kv().modRevision() != mainRevision) {
-                throw new IllegalArgumentException(
-                        "an event of revision " + event.kv().modRevision() + " was published with revision " + mainRevision);
+                throw new IllegalArgumentException("an event of revision "
+                        + event.kv().modRevision() + " was published with revision " + mainRevision);
             }
         }
     }
@@ -336,7 +337,8 @@ final class WatchTable {
 
     void reset(long newRevision) {
         if (newRevision < revision) {
-            throw new IllegalStateException("the snapshot's revision " + newRevision + " is older than the current revision " + revision);
+            throw new IllegalStateException(
+                    "the snapshot's revision " + newRevision + " is older than the current revision " + revision);
         }
         long next = revision + 1;
         revision = newRevision;

@@ -52,7 +52,8 @@ final class ClientInfo {
                             "transactionMode must be deferred or immediate, not \"" + value + "\"");
             };
         }
-        throw new IllegalArgumentException("unknown client info property \"" + name + "\"; valid properties are readLevel and transactionMode");
+        throw new IllegalArgumentException(
+                "unknown client info property \"" + name + "\"; valid properties are readLevel and transactionMode");
     }
 
     void set(String name, @Nullable String value) throws SQLClientInfoException {

@@ -29,7 +29,8 @@ final class ColumnsMetaData implements ResultSetMetaData {
     private Column column(int number) throws SQLException {
         if (number < 1 || number > columns.size()) {
             throw Failures.of(
-                    Condition.PARAMETERS, "column index " + number + " is out of range: the column count is " + columns.size());
+                    Condition.PARAMETERS,
+                    "column index " + number + " is out of range: the column count is " + columns.size());
         }
         return columns.get(number - 1);
     }

@@ -236,7 +236,8 @@ final class Conversation {
     private static SessionException connectionLost() {
         return new SessionException(
                 Condition.UNREACHABLE,
-                "the connection to the database was lost, and its open transaction was rolled back; open" + " a new connection");
+                "the connection to the database was lost, and its open transaction was rolled back; open"
+                        + " a new connection");
     }
 
     private void end() {
@@ -279,7 +280,9 @@ final class Conversation {
     synchronized void next(Transaction transaction) throws SQLException {
         open();
         if (!transaction.equals(next) && session.inTransaction()) {
-            throw new SQLException("cannot change transaction settings while a transaction is open; commit or roll back first", "25001");
+            throw new SQLException(
+                    "cannot change transaction settings while a transaction is open; commit or roll back first",
+                    "25001");
         }
         next = transaction;
     }
@@ -294,7 +297,8 @@ final class Conversation {
             return false;
         }
         if (begun && lost == null && !session.inTransaction()) {
-            lost = new SessionException(Condition.CONFLICT, "the database no longer has this transaction; nothing was committed");
+            lost = new SessionException(
+                    Condition.CONFLICT, "the database no longer has this transaction; nothing was committed");
         }
         return answers;
     }
@@ -328,7 +332,8 @@ final class Conversation {
         if (lost != null) {
             SessionException failure = new SessionException(
                     Condition.TRANSACTION_FAILED,
-                    "the transaction was aborted; call rollback() or run ROLLBACK to continue. Cause: " + lost.getMessage());
+                    "the transaction was aborted; call rollback() or run ROLLBACK to continue. Cause: "
+                            + lost.getMessage());
             failure.initCause(lost);
             throw failure;
         }

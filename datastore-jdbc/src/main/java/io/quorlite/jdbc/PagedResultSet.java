@@ -45,12 +45,14 @@ final class PagedResultSet implements Getters, ByLabel, ReadOnlyRows {
         @Nullable Object[] row = rows.row();
         if (column < 1 || column > columns.size()) {
             throw Failures.of(
-                    Condition.PARAMETERS, "column index " + column + " is out of range: the column count is " + columns.size());
+                    Condition.PARAMETERS,
+                    "column index " + column + " is out of range: the column count is " + columns.size());
         }
         if (row.length < column) {
             open();
             throw Failures.of(
-                    Condition.CURSOR_ENDED, "the result set is not positioned on a row; call next() and check that it returns true");
+                    Condition.CURSOR_ENDED,
+                    "the result set is not positioned on a row; call next() and check that it returns true");
         }
         last = row[column - 1];
         return last;

@@ -9,7 +9,10 @@ final class Positions {
 
     static int from(long position, int length) throws SQLException {
         if (position < 1 || position > length + 1L) {
-            throw new SQLDataException("position " + position + " is out of range: the value's length is " + length + ", and positions start at 1", "22003");
+            throw new SQLDataException(
+                    "position " + position + " is out of range: the value's length is " + length
+                            + ", and positions start at 1",
+                    "22003");
         }
         return (int) position - 1;
     }

@@ -63,7 +63,8 @@ public final class QuorliteDataSource implements DataSource {
     @Override
     public Connection getConnection(@Nullable String user, @Nullable String password) throws SQLException {
         if (user != null && !user.isEmpty()) {
-            throw Failures.unsupported("per-connection credentials are not supported; call getConnection() without arguments");
+            throw Failures.unsupported(
+                    "per-connection credentials are not supported; call getConnection() without arguments");
         }
         return getConnection();
     }
@@ -92,7 +93,8 @@ public final class QuorliteDataSource implements DataSource {
 
     @Override
     public Logger getParentLogger() throws SQLFeatureNotSupportedException {
-        throw new SQLFeatureNotSupportedException("the driver does not use java.util.logging", Condition.REFUSED.sqlState());
+        throw new SQLFeatureNotSupportedException(
+                "the driver does not use java.util.logging", Condition.REFUSED.sqlState());
     }
 
     @Override

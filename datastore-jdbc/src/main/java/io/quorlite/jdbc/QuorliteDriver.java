@@ -73,7 +73,9 @@ public final class QuorliteDriver implements Driver {
             }
         }
         throw new SessionException(
-                Condition.REFUSED, "no provider on the class path supports " + url + "; add datastore-client for a network URL, or datastore-core for an embedded URL");
+                Condition.REFUSED,
+                "no provider on the class path supports " + url
+                        + "; add datastore-client for a network URL, or datastore-core for an embedded URL");
     }
 
     @Override
@@ -103,6 +105,7 @@ public final class QuorliteDriver implements Driver {
 
     @Override
     public Logger getParentLogger() throws SQLFeatureNotSupportedException {
-        throw new SQLFeatureNotSupportedException("the driver does not use java.util.logging", Condition.REFUSED.sqlState());
+        throw new SQLFeatureNotSupportedException(
+                "the driver does not use java.util.logging", Condition.REFUSED.sqlState());
     }
 }

@@ -30,7 +30,8 @@ interface ReadOnlyRows extends ResultSet {
 
     private static SQLException readOnly() {
         return new SQLFeatureNotSupportedException(
-                "the result set is read-only (CONCUR_READ_ONLY); use an UPDATE statement", Condition.REFUSED.sqlState());
+                "the result set is read-only (CONCUR_READ_ONLY); use an UPDATE statement",
+                Condition.REFUSED.sqlState());
     }
 
     @Override

@@ -295,7 +295,8 @@ final class SchemaMetaData implements SqliteAbilities, SqliteNames, NothingThere
                     ClientInfo.TRANSACTION_MODE,
                     9L,
                     "deferred",
-                    "When a transaction acquires the write lock: deferred (at its first write) or immediate" + " (when it begins)"
+                    "When a transaction acquires the write lock: deferred (at its first write) or immediate"
+                            + " (when it begins)"
                 }));
     }
 

@@ -36,7 +36,9 @@ final class SessionPreparedStatement extends SessionStatement implements Setters
     public void set(int parameter, @Nullable Object value) throws SQLException {
         open();
         if (parameter < 1 || parameter > MAX_PARAMETERS) {
-            throw Failures.of(Condition.PARAMETERS, "parameter index " + parameter + " is out of range: it must be between 1 and " + MAX_PARAMETERS);
+            throw Failures.of(
+                    Condition.PARAMETERS,
+                    "parameter index " + parameter + " is out of range: it must be between 1 and " + MAX_PARAMETERS);
         }
         int had = parameters.length;
         if (parameter > had) {
@@ -115,7 +117,8 @@ final class SessionPreparedStatement extends SessionStatement implements Setters
 
     private static SQLException hasItsOwn() {
         return Failures.of(
-                Condition.OTHER, "cannot pass an SQL string to a PreparedStatement; use createStatement() to run other SQL");
+                Condition.OTHER,
+                "cannot pass an SQL string to a PreparedStatement; use createStatement() to run other SQL");
     }
 
     /** Returns the result columns without executing the statement, or null if it has no result set. */

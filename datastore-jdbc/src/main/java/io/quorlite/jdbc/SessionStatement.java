@@ -123,7 +123,8 @@ class SessionStatement extends StatementOptions {
         ResultSet rows = getResultSet();
         if (rows == null) {
             throw Failures.of(
-                    Condition.OTHER, "the statement was executed but returned no result set; use execute() or executeUpdate()");
+                    Condition.OTHER,
+                    "the statement was executed but returned no result set; use execute() or executeUpdate()");
         }
         return rows;
     }
@@ -161,7 +162,8 @@ class SessionStatement extends StatementOptions {
     public boolean getMoreResults(int which) throws SQLException {
         open();
         if (which != CLOSE_CURRENT_RESULT) {
-            throw Failures.unsupported("only CLOSE_CURRENT_RESULT is supported: a statement has one open result set at a time");
+            throw Failures.unsupported(
+                    "only CLOSE_CURRENT_RESULT is supported: a statement has one open result set at a time");
         }
         getResultSet(); // so that its cursor is closed, too
         PagedResultSet open = shown;

@@ -105,7 +105,8 @@ public class TestCluster implements AutoCloseable {
         DatastoreConfig.Builder adapted = settings.apply(config);
         if (adapted.build().peerSecurity() != null) {
             throw new IllegalArgumentException(
-                    "a test cluster does not support peer TLS, because simulating partitions needs plaintext" + " connections; do not set peerSecurity");
+                    "a test cluster does not support peer TLS, because simulating partitions needs plaintext"
+                            + " connections; do not set peerSecurity");
         }
         return adapted;
     }
@@ -177,7 +178,8 @@ public class TestCluster implements AutoCloseable {
         return members().stream()
                 .filter(member -> member != leader && member.isRunning())
                 .findFirst()
-                .orElseThrow(() -> new IllegalStateException("there is no follower: only the leader is running: " + leader));
+                .orElseThrow(
+                        () -> new IllegalStateException("there is no follower: only the leader is running: " + leader));
     }
 
     /**
@@ -234,7 +236,9 @@ public class TestCluster implements AutoCloseable {
         long end = System.nanoTime() + WAIT_NANOS_MAX;
         while (!reached.getAsBoolean()) {
             if (System.nanoTime() - end > 0) {
-                throw new IllegalStateException("timed out after " + TimeUnit.NANOSECONDS.toSeconds(WAIT_NANOS_MAX) + " s waiting for " + what + ": " + members().stream().map(TestMember::toString).collect(Collectors.joining("; ")));
+                throw new IllegalStateException("timed out after " + TimeUnit.NANOSECONDS.toSeconds(WAIT_NANOS_MAX)
+                        + " s waiting for " + what + ": "
+                        + members().stream().map(TestMember::toString).collect(Collectors.joining("; ")));
             }
             try {
                 TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);

@@ -146,7 +146,8 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
                         : notEnough();
             case NO_NETWORK ->
                 Status.FAILED_PRECONDITION.withDescription(
-                        "cannot add a member: this member was started without a peer address, so no other member" + " can reach it");
+                        "cannot add a member: this member was started without a peer address, so no other member"
+                                + " can reach it");
         };
         if (!refusal.isOk()) {
             throw refusal.asRuntimeException();

@@ -24,7 +24,8 @@ final class SentFile<R> {
     private static final int PART_BYTES = 32 << 10;
 
     private static final Status TOO_SLOW = Status.DEADLINE_EXCEEDED.withDescription(
-            "the snapshot download was aborted because the client read too slowly; its temporary file" + " occupies the member's disk until it is sent");
+            "the snapshot download was aborted because the client read too slowly; its temporary file"
+                    + " occupies the member's disk until it is sent");
 
     private final ServerCallStreamObserver<R> client;
     private final Message<R> message;

@@ -33,8 +33,8 @@ final class StatusMapper {
      * The error for a full password queue. etcd clients retry on UNAVAILABLE, whereas "too many requests" would end
      * their watches.
      */
-    static final Status TOO_MANY_LOGINS =
-            Status.UNAVAILABLE.withDescription("too many logins are waiting for password verification; try again later");
+    static final Status TOO_MANY_LOGINS = Status.UNAVAILABLE.withDescription(
+            "too many logins are waiting for password verification; try again later");
 
     static final Status NO_SIGNING_KEY =
             Status.UNKNOWN.withDescription("auth: token signing attempted with verify-only key");

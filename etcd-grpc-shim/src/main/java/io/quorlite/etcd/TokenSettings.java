@@ -61,7 +61,8 @@ public final class TokenSettings {
         for (String part : parts) {
             String[] option = part.split("=", 2);
             if (option.length < 2 || !OPTIONS.contains(option[0]) || options.put(option[0], option[1]) != null) {
-                throw new IllegalArgumentException(FORM + "; the option '" + part + "' is unknown, repeated or has no value");
+                throw new IllegalArgumentException(
+                        FORM + "; the option '" + part + "' is unknown, repeated or has no value");
             }
         }
         String method = options.get(METHOD);

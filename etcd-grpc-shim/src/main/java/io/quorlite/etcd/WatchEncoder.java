@@ -220,7 +220,8 @@ final class WatchEncoder {
                 write(out, headerSize);
                 out.checkNoSpaceLeft();
             } catch (IOException impossible) {
-                throw new UncheckedIOException("the encoded response header does not match its computed size", impossible);
+                throw new UncheckedIOException(
+                        "the encoded response header does not match its computed size", impossible);
             }
             return bytes;
         }

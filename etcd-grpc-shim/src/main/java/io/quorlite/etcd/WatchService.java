@@ -31,7 +31,8 @@ final class WatchService implements BindableService {
      * The error for a stalled client. Clients resume their watches after UNAVAILABLE; any other code would end them.
      */
     private static final Status UNREAD = Status.UNAVAILABLE.withDescription(
-            "etcdserver: the watch stream was closed because the client is not reading its events and" + " watch memory is low; resume from the last event received");
+            "etcdserver: the watch stream was closed because the client is not reading its events and"
+                    + " watch memory is low; resume from the last event received");
 
     private final Function<WatchSink, WatchStream> store;
     private final WatchEncoder encoder;

@@ -119,7 +119,8 @@ final class JsonWriter {
                 put('"');
             }
             case FLOAT, DOUBLE, GROUP ->
-                throw new IllegalArgumentException("cannot convert the field " + field.getFullName() + " to JSON: unsupported type");
+                throw new IllegalArgumentException(
+                        "cannot convert the field " + field.getFullName() + " to JSON: unsupported type");
         }
     }
 

@@ -48,7 +48,8 @@ public final class JwtKey {
 
     private static JwtKey shared(JwtMethod method, byte @Nullable [] secret) {
         if (secret == null || secret.length == 0) {
-            throw new IllegalArgumentException(method.name() + " needs a private key: a non-empty shared secret of any bytes");
+            throw new IllegalArgumentException(
+                    method.name() + " needs a private key: a non-empty shared secret of any bytes");
         }
         Key key = new SecretKeySpec(secret, method.name());
         return new JwtKey(method, key, key);

@@ -42,7 +42,8 @@ enum JwtMethod {
                 return method;
             }
         }
-        throw new IllegalArgumentException("unknown JWT signing method '" + name + "'; use HS, RS, PS or ES with 256, 384 or 512, such as RS256");
+        throw new IllegalArgumentException(
+                "unknown JWT signing method '" + name + "'; use HS, RS, PS or ES with 256, 384 or 512, such as RS256");
     }
 
     boolean isSymmetric() {

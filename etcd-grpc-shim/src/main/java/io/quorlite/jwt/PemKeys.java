@@ -130,7 +130,8 @@ record PemKeys(String algorithm) {
             return reading.read();
         } catch (IOException | GeneralSecurityException | RuntimeException e) {
             throw new IllegalArgumentException(
-                    "the key file contains no readable, unencrypted " + which + " " + algorithm + " key in PEM format", e);
+                    "the key file contains no readable, unencrypted " + which + " " + algorithm + " key in PEM format",
+                    e);
         }
     }
 }

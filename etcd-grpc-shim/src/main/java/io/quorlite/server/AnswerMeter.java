@@ -64,7 +64,8 @@ final class AnswerMeter {
         if (streams.incrementAndGet() > streamsMax) {
             streams.decrementAndGet();
             call.close(
-                    words.overloaded("the limit of " + streamsMax + " open streams, which depends on this member's memory, is reached"),
+                    words.overloaded("the limit of " + streamsMax
+                            + " open streams, which depends on this member's memory, is reached"),
                     new Metadata());
             return new ServerCall.Listener<>() {};
         }

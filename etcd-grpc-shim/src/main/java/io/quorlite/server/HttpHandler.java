@@ -109,7 +109,8 @@ final class HttpHandler extends ChannelDuplexHandler {
     }
 
     private static String refusal(String page) {
-        return "cross-site request from a browser (" + page + ") rejected; to allow it, add the page's origin to the 'cors' setting";
+        return "cross-site request from a browser (" + page
+                + ") rejected; to allow it, add the page's origin to the 'cors' setting";
     }
 
     // probes

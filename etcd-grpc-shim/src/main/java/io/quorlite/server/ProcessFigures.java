@@ -59,8 +59,10 @@ public final class ProcessFigures {
             text.gauge("os_fd_used", "Number of open file descriptors.").add(descriptors.open());
         }
         if (descriptors.max() != Long.MAX_VALUE) {
-            text.gauge("process_max_fds", "Maximum number of open file descriptors.").add(descriptors.max());
-            text.gauge("os_fd_limit", "Maximum number of open file descriptors.").add(descriptors.max());
+            text.gauge("process_max_fds", "Maximum number of open file descriptors.")
+                    .add(descriptors.max());
+            text.gauge("os_fd_limit", "Maximum number of open file descriptors.")
+                    .add(descriptors.max());
         }
     }
 }

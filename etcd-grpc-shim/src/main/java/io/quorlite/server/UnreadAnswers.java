@@ -15,11 +15,14 @@ import java.util.concurrent.atomic.LongAdder;
  */
 public final class UnreadAnswers {
     /** The error message for a rejected range. The request had no effect and may be retried. */
-    static final String REFUSAL = "the memory limit for responses is reached, by this response or by others that clients" + " have not read yet; request fewer keys with a limit, or retry later";
+    static final String REFUSAL =
+            "the memory limit for responses is reached, by this response or by others that clients"
+                    + " have not read yet; request fewer keys with a limit, or retry later";
 
     /** The message for a client that is disconnected. */
     static final String FAREWELL =
-            "the server closed the connection to free the memory of responses that this client has" + " not read; reconnect and read responses promptly";
+            "the server closed the connection to free the memory of responses that this client has"
+                    + " not read; reconnect and read responses promptly";
 
     /** The fraction of the limit (one quarter) that disconnecting clients aims to free. */
     private static final int FREED_DIVISOR = 4;

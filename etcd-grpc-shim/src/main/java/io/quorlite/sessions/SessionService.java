@@ -21,8 +21,8 @@ public final class SessionService implements BindableService {
     /** The limit of a client's messages in flight: one call, plus out-of-band messages that overtake it. */
     private static final int WAITING_MAX = 8;
 
-    private static final Status TOO_LONG =
-            Status.RESOURCE_EXHAUSTED.withDescription("the SQL session message exceeds the limit of " + Frame.MESSAGE_BYTES_MAX + " bytes");
+    private static final Status TOO_LONG = Status.RESOURCE_EXHAUSTED.withDescription(
+            "the SQL session message exceeds the limit of " + Frame.MESSAGE_BYTES_MAX + " bytes");
     private static final Status NO_ROOM = Status.UNAVAILABLE.withDescription(
             "the memory limit for requests from SQL clients is reached; reconnect later");
 

@@ -132,7 +132,8 @@ public final class Line {
     }
 
     private static DatastoreException lost(Place place) {
-        return new DatastoreException(DatastoreException.Kind.KEY_NOT_FOUND, "the lock or election key " + place.key() + " was deleted");
+        return new DatastoreException(
+                DatastoreException.Kind.KEY_NOT_FOUND, "the lock or election key " + place.key() + " was deleted");
     }
 
     private static Txn whileIn(Place place, Op change) {

@@ -53,7 +53,8 @@ final class NextChange implements WatchSink {
             heard.complete(List.of());
         } else if (message instanceof WatchMessage.Rejected rejected) {
             heard.completeExceptionally(new DatastoreException(
-                    DatastoreException.Kind.OVERLOADED, "this member rejected the watch needed to wait for a lock or election: " + rejected.reason()));
+                    DatastoreException.Kind.OVERLOADED,
+                    "this member rejected the watch needed to wait for a lock or election: " + rejected.reason()));
         }
     }
 

@@ -29,6 +29,7 @@ public final class NettyRaftRpcFactory implements RaftRpcFactory {
     /** Not supported: a server belongs to a transport, see {@link NettyRpcServer#NettyRpcServer}. */
     @Override
     public RpcServer createRpcServer(Endpoint endpoint, @Nullable ConfigHelper<RpcServer> helper) {
-        throw new UnsupportedOperationException("createRpcServer is not supported; create a NettyRpcServer on the member's transport instead");
+        throw new UnsupportedOperationException(
+                "createRpcServer is not supported; create a NettyRpcServer on the member's transport instead");
     }
 }

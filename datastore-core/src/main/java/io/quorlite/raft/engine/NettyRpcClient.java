@@ -158,12 +158,14 @@ final class NettyRpcClient implements RpcClient {
         }
         EngineMessage kind = EngineMessage.of(message);
         if (kind == null) {
-            throw new IllegalArgumentException("unsupported message type for an RPC between members: " + message.getDescriptorForType().getFullName());
+            throw new IllegalArgumentException("unsupported message type for an RPC between members: "
+                    + message.getDescriptorForType().getFullName());
         }
         if (options != null && message instanceof AppendEntriesRequest append && options.isOver(append.getTerm())) {
             // A deposed leader's replicator may still finish its current request. It may have read entries that the new
             // leader wrote over this log, or applied the new leader's commit index to its own entries.
-            failed.take(new RemotingException("AppendEntries was not sent: this member is no longer the leader of term " + append.getTerm()));
+            failed.take(new RemotingException(
+                    "AppendEntries was not sent: this member is no longer the leader of term " + append.getTerm()));
             return;
         }
         long timeoutNanos = options == null

@@ -23,10 +23,12 @@ public record LogOptions(int segmentBytes, int preallocateBytes, int cacheEntrie
 
     public LogOptions {
         if (segmentBytes < 1024 || segmentBytes > SEGMENT_BYTES_MAX) {
-            throw new IllegalArgumentException("segmentBytes must be 1024 to " + SEGMENT_BYTES_MAX + ": " + segmentBytes);
+            throw new IllegalArgumentException(
+                    "segmentBytes must be 1024 to " + SEGMENT_BYTES_MAX + ": " + segmentBytes);
         }
         if (preallocateBytes < 0 || cacheEntriesMax < 1 || cacheBytesMax < 0) {
-            throw new IllegalArgumentException("invalid Raft log options: preallocateBytes " + preallocateBytes + ", cacheEntriesMax " + cacheEntriesMax + ", cacheBytesMax " + cacheBytesMax);
+            throw new IllegalArgumentException("invalid Raft log options: preallocateBytes " + preallocateBytes
+                    + ", cacheEntriesMax " + cacheEntriesMax + ", cacheBytesMax " + cacheBytesMax);
         }
     }
 

@@ -120,14 +120,16 @@ final class LogRecovery {
     private void requireNewestSegment() throws IOException {
         long newest = state.value().newestSegment();
         if (newest != 0 && segments.stream().noneMatch(segment -> segment.firstIndex() == newest)) {
-            throw new CorruptLogException("the Raft log in " + directory + " lacks the segment that starts at index " + newest);
+            throw new CorruptLogException(
+                    "the Raft log in " + directory + " lacks the segment that starts at index " + newest);
         }
     }
 
     private void readSegments() throws IOException {
         long firstIndex = state.value().firstIndex();
         if (!segments.isEmpty() && segments.getFirst().firstIndex() > firstIndex) {
-            throw new CorruptLogException("the Raft log in " + directory + " lacks the entries from index " + firstIndex + " to " + (segments.getFirst().firstIndex() - 1));
+            throw new CorruptLogException("the Raft log in " + directory + " lacks the entries from index " + firstIndex
+                    + " to " + (segments.getFirst().firstIndex() - 1));
         }
         List<Segment> inOrder = List.copyOf(segments);
         for (int i = 0; i + 1 < inOrder.size(); i++) {
@@ -147,7 +149,9 @@ final class LogRecovery {
     private void readTo(Segment segment, long lastIndex) throws IOException {
         readRecords(segment, segment.scanner(), lastIndex);
         if (segment.lastIndex() < lastIndex) {
-            throw damage(segment, "the record is invalid, although the records up to index " + lastIndex + " had been synced");
+            throw damage(
+                    segment,
+                    "the record is invalid, although the records up to index " + lastIndex + " had been synced");
         }
         segment.force();
     }
@@ -165,7 +169,10 @@ final class LogRecovery {
         int lastAppend = readRecords(segment, scanner, Long.MAX_VALUE);
         SegmentScanner.Tail tail = scanner.tail(segment.end(), segment.lastIndex());
         if (tail.proof() >= 0) {
-            throw damage(segment, "the record is invalid, and the later record at offset " + tail.proof() + " shows that it had been synced, so this is not a torn write");
+            throw damage(
+                    segment,
+                    "the record is invalid, and the later record at offset " + tail.proof()
+                            + " shows that it had been synced, so this is not a torn write");
         }
         if (!tail.clean()) {
             log.info(
@@ -200,7 +207,9 @@ final class LogRecovery {
             if (record.index() != segment.lastIndex() + 1
                     || record.term() < terms.last()
                     || record.syncedOffset() > offset) {
-                throw damage(segment, "found an out-of-sequence record with index " + record.index() + " and term " + record.term());
+                throw damage(
+                        segment,
+                        "found an out-of-sequence record with index " + record.index() + " and term " + record.term());
             }
             if (record.entryType() == EntryType.ENTRY_TYPE_CONFIGURATION_VALUE
                     && record.index() >= state.value().firstIndex()) {
@@ -225,7 +234,8 @@ final class LogRecovery {
     }
 
     private static CorruptLogException damage(Segment segment, String why) {
-        return new CorruptLogException("the Raft log segment " + segment.path() + " is corrupt at offset " + segment.end() + ", index " + (segment.lastIndex() + 1) + ": " + why);
+        return new CorruptLogException("the Raft log segment " + segment.path() + " is corrupt at offset "
+                + segment.end() + ", index " + (segment.lastIndex() + 1) + ": " + why);
     }
 
     private void closeQuietly() {

@@ -37,7 +37,8 @@ final class LogState implements Closeable {
 
         private static Value decode(byte[] payload, Path path) throws CorruptLogException {
             if (payload.length != 24) {
-                throw new CorruptLogException("the Raft log state file " + path + " is corrupt: its payload has " + payload.length + " bytes, expected 24");
+                throw new CorruptLogException("the Raft log state file " + path + " is corrupt: its payload has "
+                        + payload.length + " bytes, expected 24");
             }
             ByteBuffer fields = ByteBuffer.wrap(payload);
             return new Value(fields.getLong(), fields.getLong(), fields.getLong());

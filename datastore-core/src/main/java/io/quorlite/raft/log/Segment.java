@@ -89,7 +89,9 @@ final class Segment implements Closeable {
         try {
             SegmentHeader header = SegmentHeader.read(path, file);
             if (!String.valueOf(path.getFileName()).equals(nameOf(header.firstIndex()))) {
-                throw new CorruptLogException("the Raft log segment " + path + " is corrupt: the first index in its header, " + header.firstIndex() + ", does not match its name");
+                throw new CorruptLogException(
+                        "the Raft log segment " + path + " is corrupt: the first index in its header, "
+                                + header.firstIndex() + ", does not match its name");
             }
             return new Segment(disk, path, file, header, options);
         } catch (IOException | RuntimeException e) {
@@ -200,7 +202,8 @@ final class Segment implements Closeable {
         int length = file.read(bytes, start);
         RecordHeader record = length == bytes.capacity() ? RecordHeader.parse(bytes, 0) : null;
         if (record == null || record.index() != index || record.recordBytes() != length || !isSound(record, bytes)) {
-            throw new CorruptLogException("the Raft log segment " + path + " is corrupt at offset " + start + ", index " + index + ": the record was intact when it was written or when the log was opened");
+            throw new CorruptLogException("the Raft log segment " + path + " is corrupt at offset " + start + ", index "
+                    + index + ": the record was intact when it was written or when the log was opened");
         }
         bytes.position(RecordHeader.BYTES).limit(RecordHeader.BYTES + record.payloadLength());
         return EntryCodec.decode(record, bytes);

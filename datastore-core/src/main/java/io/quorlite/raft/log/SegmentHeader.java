@@ -39,7 +39,8 @@ record SegmentHeader(long firstIndex, int salt) {
         ByteBuffer header = ByteBuffer.allocate(BYTES);
         int length = file.read(header, 0);
         if (length < BYTES || header.getLong(0) != MAGIC || header.getInt(CRC_AT) != crc(header.array())) {
-            throw new CorruptLogException("the Raft log segment " + path + " is corrupt at offset 0: invalid segment header");
+            throw new CorruptLogException(
+                    "the Raft log segment " + path + " is corrupt at offset 0: invalid segment header");
         }
         if (header.getInt(8) != VERSION) {
             throw new CorruptLogException(

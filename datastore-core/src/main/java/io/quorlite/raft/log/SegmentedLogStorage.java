@@ -291,8 +291,8 @@ public final class SegmentedLogStorage implements LogStorage {
         for (LogEntry entry : entries) {
             index++;
             if (entry.getId().getIndex() != index || entry.getId().getTerm() < term) {
-                throw new IllegalStateException(
-                        "cannot append entry " + entry.getId() + " to the Raft log: expected index " + index + " and a term of at least " + term);
+                throw new IllegalStateException("cannot append entry " + entry.getId()
+                        + " to the Raft log: expected index " + index + " and a term of at least " + term);
             }
             term = entry.getId().getTerm();
         }
@@ -390,8 +390,8 @@ public final class SegmentedLogStorage implements LogStorage {
         synchronized (changing) {
             return change(() -> {
                 if (lastIndexKept < firstIndex - 1) {
-                    throw new IllegalStateException(
-                            "cannot truncate the Raft log to index " + lastIndexKept + ": it starts at index " + firstIndex);
+                    throw new IllegalStateException("cannot truncate the Raft log to index " + lastIndexKept
+                            + ": it starts at index " + firstIndex);
                 }
                 if (lastIndexKept == firstIndex - 1) {
                     makeEmpty(firstIndex);

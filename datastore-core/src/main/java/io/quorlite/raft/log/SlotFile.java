@@ -99,7 +99,8 @@ final class SlotFile implements Closeable {
 
     private void load() throws IOException {
         if (file.size() < FILE_BYTES) {
-            throw new CorruptLogException(path + " is truncated: it has " + file.size() + " of " + FILE_BYTES + " bytes");
+            throw new CorruptLogException(
+                    path + " is truncated: it has " + file.size() + " of " + FILE_BYTES + " bytes");
         }
         ByteBuffer first = readSlot(0);
         ByteBuffer second = readSlot(1);
@@ -108,7 +109,8 @@ final class SlotFile implements Closeable {
         if (firstSequence > 0 && secondSequence > 0) {
             if (Math.abs(firstSequence - secondSequence) != 1) {
                 throw new CorruptLogException(
-                        path + " is corrupt: its two slots have the non-consecutive sequence numbers " + firstSequence + " and " + secondSequence);
+                        path + " is corrupt: its two slots have the non-consecutive sequence numbers " + firstSequence
+                                + " and " + secondSequence);
             }
             take(firstSequence > secondSequence ? first : second);
         } else if (firstSequence > 0) {
@@ -126,7 +128,9 @@ final class SlotFile implements Closeable {
         take(valid);
         // If the valid slot has sequence 1, the other held 2 since the file was created, so it cannot be torn.
         if (sequence == 1 || other.getLong(END_MARK_AT) != endMark(sequence - 1)) {
-            throw new CorruptLogException(path + " is corrupt: one of its two slots was written completely but fails its checksum (the" + " other has sequence number " + sequence + ")");
+            throw new CorruptLogException(
+                    path + " is corrupt: one of its two slots was written completely but fails its checksum (the"
+                            + " other has sequence number " + sequence + ")");
         }
     }
 
@@ -154,14 +158,16 @@ final class SlotFile implements Closeable {
         }
         int length = slot.getInt(12);
         if (found <= 0 || (found & 1) != number || length < 0 || length > PAYLOAD_BYTES_MAX) {
-            throw new CorruptLogException(path + " is corrupt: slot " + number + " has an invalid sequence number (" + found + ") or length (" + length + ")");
+            throw new CorruptLogException(path + " is corrupt: slot " + number + " has an invalid sequence number ("
+                    + found + ") or length (" + length + ")");
         }
         return found;
     }
 
     private static ByteBuffer encode(long magic, long sequence, byte[] value) {
         if (value.length > PAYLOAD_BYTES_MAX) {
-            throw new IllegalArgumentException("a value of " + value.length + " bytes exceeds the slot's limit of " + PAYLOAD_BYTES_MAX + " bytes");
+            throw new IllegalArgumentException("a value of " + value.length + " bytes exceeds the slot's limit of "
+                    + PAYLOAD_BYTES_MAX + " bytes");
         }
         ByteBuffer slot = ByteBuffer.allocate(SLOT_BYTES);
         slot.putLong(magic)

@@ -48,7 +48,8 @@ public final class VoteStore implements RaftMetaStorage {
         this.onFailure = onFailure;
         ByteBuffer payload = ByteBuffer.wrap(file.payload());
         if (payload.remaining() < 12) {
-            throw new CorruptLogException("the vote file " + path + " is corrupt: its payload is too short for a term and a vote");
+            throw new CorruptLogException(
+                    "the vote file " + path + " is corrupt: its payload is too short for a term and a vote");
         }
         this.term = payload.getLong();
         this.votedFor = decodePeer(payload);

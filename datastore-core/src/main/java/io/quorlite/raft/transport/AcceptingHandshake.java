@@ -106,7 +106,8 @@ final class AcceptingHandshake extends ByteToMessageDecoder {
             byte[] reason = Arrays.copyOf(text, Math.min(text.length, Hello.REASON_BYTES_MAX));
             reply.writeShort(reason.length).writeBytes(reason);
             ctx.writeAndFlush(reply).addListener(ChannelFutureListener.CLOSE);
-            owner.refused(ctx, "rejected the handshake of member " + MemberIds.text(hello.fromMemberId()) + ": " + problem);
+            owner.refused(
+                    ctx, "rejected the handshake of member " + MemberIds.text(hello.fromMemberId()) + ": " + problem);
         }
     }
 

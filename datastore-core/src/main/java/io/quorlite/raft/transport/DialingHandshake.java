@@ -77,11 +77,17 @@ final class DialingHandshake extends ByteToMessageDecoder {
             in.skipBytes(in.readableBytes());
             fail(ctx, refusal(hello, reason));
         } else if (hello.version() != Hello.VERSION) {
-            fail(ctx, new HandshakeException("the peer uses version " + hello.version() + " of the peer protocol, not " + Hello.VERSION));
+            fail(
+                    ctx,
+                    new HandshakeException("the peer uses version " + hello.version() + " of the peer protocol, not "
+                            + Hello.VERSION));
         } else if (hello.clusterId() != config.clusterId()) {
             fail(ctx, new HandshakeException("the peer belongs to another cluster"));
         } else if (hello.fromMemberId() != toMemberId || hello.toMemberId() != config.memberId()) {
-            fail(ctx, new HandshakeException("unexpected member ID in the handshake: the peer is member " + MemberIds.text(hello.fromMemberId())));
+            fail(
+                    ctx,
+                    new HandshakeException("unexpected member ID in the handshake: the peer is member "
+                            + MemberIds.text(hello.fromMemberId())));
         } else if (!outcome.isDone()) {
             PeerConnection established = connection.get();
             ctx.pipeline().replace(this, "connection", established);

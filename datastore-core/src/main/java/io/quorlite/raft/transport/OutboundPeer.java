@@ -161,7 +161,8 @@ final class OutboundPeer implements PeerConnection.Owner {
                     execute(() -> connect(address, resolved));
                 } catch (IOException e) {
                     execute(() -> failed(
-                            address.toString(), new IOException("cannot resolve the peer's host name: " + e.getMessage(), e)));
+                            address.toString(),
+                            new IOException("cannot resolve the peer's host name: " + e.getMessage(), e)));
                 }
             });
         } catch (RejectedExecutionException e) {
@@ -255,7 +256,12 @@ final class OutboundPeer implements PeerConnection.Owner {
         }
         if (!reportedDown) {
             reportedDown = true;
-            LOG.warn("{} cannot connect to {} at {} and will keep retrying: {}", self, name, address, problem.getMessage());
+            LOG.warn(
+                    "{} cannot connect to {} at {} and will keep retrying: {}",
+                    self,
+                    name,
+                    address,
+                    problem.getMessage());
         }
         pause(nextDelayMillis());
     }

@@ -321,7 +321,8 @@ final class PeerConnection extends ByteToMessageDecoder {
                     call,
                     new PeerUnavailableException(
                             Reason.TIMEOUT,
-                            "a request to member " + MemberIds.text(memberId) + " timed out (request kind " + call.kind() + ")"));
+                            "a request to member " + MemberIds.text(memberId) + " timed out (request kind "
+                                    + call.kind() + ")"));
         }
         if (leftNanos != Long.MAX_VALUE) {
             lookAt(now + leftNanos);

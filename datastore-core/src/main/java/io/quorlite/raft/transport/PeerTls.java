@@ -50,7 +50,8 @@ public final class PeerTls {
                     .build();
             return new PeerTls(identity, client, check);
         } catch (SSLException e) {
-            throw new IllegalArgumentException("cannot create a " + PROTOCOL + " context with these keys on this JVM", e);
+            throw new IllegalArgumentException(
+                    "cannot create a " + PROTOCOL + " context with these keys on this JVM", e);
         }
     }
 

@@ -80,7 +80,8 @@ record Ask(
         int format = in.octet();
         int kind = in.octet();
         if (format != FORMAT || kind >= Kind.values().length) {
-            throw new MalformedMessageException("the server does not support this message (format " + format + ", kind " + kind + "): it runs an older version than the client");
+            throw new MalformedMessageException("the server does not support this message (format " + format + ", kind "
+                    + kind + "): it runs an older version than the client");
         }
         Kind known = Kind.values()[kind];
         long session = in.fixed();

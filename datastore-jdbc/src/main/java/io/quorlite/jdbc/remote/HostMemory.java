@@ -39,7 +39,9 @@ final class HostMemory {
             if (rowidGone && text.asksForRowid() || changesGone && text.asksForChanges()) {
                 throw new SessionException(
                         Condition.REFUSED,
-                        "last_insert_rowid() or changes() is no longer available, because the session was" + " reopened after an idle timeout or a leader change; call the function in the same SQL" + " string as the write, or use RETURNING");
+                        "last_insert_rowid() or changes() is no longer available, because the session was"
+                                + " reopened after an idle timeout or a leader change; call the function in the same SQL"
+                                + " string as the write, or use RETURNING");
             }
             rowidGone &= !text.inserts();
             changesGone &= !text.changesRows();

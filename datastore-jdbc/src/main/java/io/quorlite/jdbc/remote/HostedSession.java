@@ -172,7 +172,8 @@ final class HostedSession {
             return failed(new SessionException(Condition.REFUSED, String.valueOf(e.getMessage())));
         } catch (RuntimeException | Error e) {
             // For example, out of memory. Without a response the client would poll forever.
-            return failed(new SessionException(Condition.OUTCOME_UNKNOWN, "internal error in the database server: " + e));
+            return failed(
+                    new SessionException(Condition.OUTCOME_UNKNOWN, "internal error in the database server: " + e));
         }
     }
 

@@ -105,7 +105,8 @@ final class MessageWriter {
         if (value instanceof String text) {
             return octet(TEXT).text(text);
         }
-        throw new IllegalArgumentException("unsupported value type " + value.getClass().getName() + ": it is not an SQLite storage class");
+        throw new IllegalArgumentException(
+                "unsupported value type " + value.getClass().getName() + ": it is not an SQLite storage class");
     }
 
     byte[] toBytes() {

@@ -183,7 +183,8 @@ public final class RemoteSession implements Session {
 
     private static SessionException cursorEnded() {
         return new SessionException(
-                Condition.CURSOR_ENDED, "the result set is closed: its session was idle for too long, or the leader changed");
+                Condition.CURSOR_ENDED,
+                "the result set is closed: its session was idle for too long, or the leader changed");
     }
 
     private void renew() {
@@ -238,7 +239,8 @@ public final class RemoteSession implements Session {
         if (mayLast) {
             return new SessionException(
                     Condition.OUTCOME_UNKNOWN,
-                    failure.getMessage() + "; the outcome is unknown: the request may have been committed, or may still be committed later");
+                    failure.getMessage()
+                            + "; the outcome is unknown: the request may have been committed, or may still be committed later");
         }
         return open || failure.mayHaveArrived()
                 ? new SessionException(
@@ -272,7 +274,8 @@ public final class RemoteSession implements Session {
         if (request.parameters().size() > SessionCall.SETS_MAX) {
             throw new SessionException(
                     Condition.TOO_LARGE,
-                    "the batch exceeds the limit of " + SessionCall.SETS_MAX + " parameter sets; split it into smaller batches");
+                    "the batch exceeds the limit of " + SessionCall.SETS_MAX
+                            + " parameter sets; split it into smaller batches");
         }
         changed |= Effect.mayChange(request);
         Transaction first = begun != null ? begun : inTransaction ? null : request.transaction();

@@ -134,8 +134,8 @@ record SessionCall(List<Long> discarded, @Nullable Transaction begin, Step step)
             case ROLLBACK -> new Rollback();
             case PROBE -> new Probe(in.integer());
             default ->
-                throw new MalformedMessageException(
-                        "the server does not support request type " + kind + ": it runs an older version than the client");
+                throw new MalformedMessageException("the server does not support request type " + kind
+                        + ": it runs an older version than the client");
         };
     }
 
@@ -153,7 +153,8 @@ record SessionCall(List<Long> discarded, @Nullable Transaction begin, Step step)
         List<@Nullable Object[]> sets = new ArrayList<>();
         int count = in.count();
         if (count > SETS_MAX) { // an empty set takes far more heap than message bytes
-            throw new MalformedMessageException("the request has " + count + " parameter sets, and the limit is " + SETS_MAX);
+            throw new MalformedMessageException(
+                    "the request has " + count + " parameter sets, and the limit is " + SETS_MAX);
         }
         for (; count > 0; count--) {
             @Nullable Object[] values = new Object[in.count()];

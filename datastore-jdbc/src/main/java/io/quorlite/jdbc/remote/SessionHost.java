@@ -108,7 +108,8 @@ public final class SessionHost implements AutoCloseable {
             sessions.decrementAndGet();
             throw new SessionException(
                     Condition.UNREACHABLE,
-                    "this member has reached its limit of " + limits.sessionsMax() + " open SQL sessions; close unused connections, or connect to another member");
+                    "this member has reached its limit of " + limits.sessionsMax()
+                            + " open SQL sessions; close unused connections, or connect to another member");
         }
     }
 

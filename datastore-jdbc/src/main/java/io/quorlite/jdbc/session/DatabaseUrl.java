@@ -40,7 +40,8 @@ public record DatabaseUrl(boolean embedded, List<String> nodes, String database,
         int query = url.indexOf('?');
         String path = url.substring((embedded ? EMBEDDED : REMOTE).length(), query < 0 ? url.length() : query);
         if (!embedded && path.contains("@")) {
-            throw new IllegalArgumentException("credentials before the host (user@host) are not supported; use " + REMOTE + "HOST:PORT/DATABASE?user=NAME&password=…; " + ESCAPES);
+            throw new IllegalArgumentException("credentials before the host (user@host) are not supported; use "
+                    + REMOTE + "HOST:PORT/DATABASE?user=NAME&password=…; " + ESCAPES);
         }
         int slash = path.indexOf('/');
         if (slash <= 0 || slash == path.length() - 1 || path.indexOf('/', slash + 1) > 0) {
@@ -83,7 +84,8 @@ public record DatabaseUrl(boolean embedded, List<String> nodes, String database,
         try {
             return URLDecoder.decode(text, StandardCharsets.UTF_8);
         } catch (IllegalArgumentException e) { // not chained: its message quotes the input
-            throw new IllegalArgumentException("the URL contains a % that is not followed by two hexadecimal digits; " + ESCAPES);
+            throw new IllegalArgumentException(
+                    "the URL contains a % that is not followed by two hexadecimal digits; " + ESCAPES);
         }
     }
 }

@@ -107,8 +107,8 @@ record View(
     private void members(View before, List<Change> changes) {
         before.members.forEach((id, last) -> {
             if (!members.containsKey(id)) {
-                changes.add(
-                        new Change(Kind.MEMBER, last.name() + " was removed from the cluster", Map.of("member", last.name())));
+                changes.add(new Change(
+                        Kind.MEMBER, last.name() + " was removed from the cluster", Map.of("member", last.name())));
             }
         });
         members.forEach((id, now) -> {
@@ -122,7 +122,9 @@ record View(
             }
             if (last.contact() != Contact.LOST && now.contact() == Contact.LOST) {
                 changes.add(new Change(
-                        Kind.LOST, now.name() + " is unreachable: the connection was lost", Map.of("member", now.name())));
+                        Kind.LOST,
+                        now.name() + " is unreachable: the connection was lost",
+                        Map.of("member", now.name())));
             } else if (last.contact() == Contact.LOST && now.contact() == Contact.THERE) {
                 changes.add(new Change(Kind.BACK, now.name() + " is reachable again", Map.of("member", now.name())));
             }
@@ -139,7 +141,9 @@ record View(
         if (leaderId == 0) {
             if (before.leaderId != 0) {
                 changes.add(new Change(
-                        Kind.TROUBLE, "no leader: writes are unavailable until a leader is elected", Map.of("term", term)));
+                        Kind.TROUBLE,
+                        "no leader: writes are unavailable until a leader is elected",
+                        Map.of("term", term)));
             }
         } else if (leaderId != before.leaderId || term != before.term) {
             Seen leader = members.get(leaderId);
@@ -190,17 +194,19 @@ record View(
         if (room != before.room) {
             Map<String, Object> facts = Map.of("diskRoom", room.name().toLowerCase(Locale.ROOT));
             switch (room) {
-                case ENOUGH -> changes.add(new Change(Kind.MENDED, "this node has enough free disk space again", facts));
+                case ENOUGH ->
+                    changes.add(new Change(Kind.MENDED, "this node has enough free disk space again", facts));
                 case SCARCE -> changes.add(new Change(Kind.TROUBLE, "this node is low on disk space", facts));
                 case FULL, NONE -> changes.add(new Change(Kind.TROUBLE, "this node's disk is full", facts));
             }
         }
         alarms.stream()
                 .filter(alarm -> !before.alarms.contains(alarm))
-                .forEach(alarm -> changes.add(new Change(Kind.TROUBLE, "alarm " + alarm + " was raised", Map.of("alarm", alarm))));
+                .forEach(alarm -> changes.add(
+                        new Change(Kind.TROUBLE, "alarm " + alarm + " was raised", Map.of("alarm", alarm))));
         before.alarms.stream()
                 .filter(alarm -> !alarms.contains(alarm))
-                .forEach(alarm ->
-                        changes.add(new Change(Kind.MENDED, "alarm " + alarm + " was cleared", Map.of("alarm", alarm))));
+                .forEach(alarm -> changes.add(
+                        new Change(Kind.MENDED, "alarm " + alarm + " was cleared", Map.of("alarm", alarm))));
     }
 }

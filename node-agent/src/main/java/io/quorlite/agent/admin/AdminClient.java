@@ -36,8 +36,7 @@ public final class AdminClient {
     /** The error code for a request that was sent, but whose connection closed before the response. */
     static final String NO_ANSWER = "NO_ANSWER";
 
-    private static final String ADDRESS =
-            "Set --endpoint to a node's admin address (port 2382 by default).";
+    private static final String ADDRESS = "Set --endpoint to a node's admin address (port 2382 by default).";
 
     private static final int CONNECT_MILLIS = 3_000;
 
@@ -187,7 +186,8 @@ public final class AdminClient {
 
     private HttpReply remote(Endpoint.Remote remote, Duration timeout, Exchange exchange) throws IOException {
         if (tls == null) {
-            throw new Refusal(ExitCode.IDENTITY, remote + " requires a client certificate: pass --cacert, --cert and --key");
+            throw new Refusal(
+                    ExitCode.IDENTITY, remote + " requires a client certificate: pass --cacert, --cert and --key");
         }
         int millis = Math.toIntExact(Math.min(timeout.toMillis(), Integer.MAX_VALUE));
         try (SSLSocket socket = Connections.open(tls, remote.address(), Math.min(CONNECT_MILLIS, millis), millis)) {
@@ -202,7 +202,8 @@ public final class AdminClient {
         return new Refusal(
                 ExitCode.TIMEOUT,
                 "TIMEOUT",
-                "No response from " + endpoint + " within " + timeout.toMillis() / 1000.0 + " s. The outcome is unknown: the request may have taken effect, or may still do so.",
+                "No response from " + endpoint + " within " + timeout.toMillis() / 1000.0
+                        + " s. The outcome is unknown: the request may have taken effect, or may still do so.",
                 "Check the current state: node-agent status");
     }
 
@@ -221,7 +222,8 @@ public final class AdminClient {
         return new Refusal(
                 ExitCode.TIMEOUT,
                 NO_ANSWER,
-                "The connection to " + endpoint + " closed before a response arrived: " + Connections.reason(cause) + ". The outcome is unknown: the request may have taken effect, or may still do so.",
+                "The connection to " + endpoint + " closed before a response arrived: " + Connections.reason(cause)
+                        + ". The outcome is unknown: the request may have taken effect, or may still do so.",
                 "Check the current state: node-agent status");
     }
 

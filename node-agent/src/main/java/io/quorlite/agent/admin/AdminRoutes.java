@@ -131,8 +131,10 @@ public final class AdminRoutes {
         throw new Refusal(
                 ExitCode.USAGE,
                 "PLAIN_TEXT",
-                "This node was started without TLS, so it has no join tokens or certificates and other" + " nodes cannot join it.",
-                "Stop the node and convert it into the first node of a cluster, keeping its data:" + " node-agent init --data-dir DIR");
+                "This node was started without TLS, so it has no join tokens or certificates and other"
+                        + " nodes cannot join it.",
+                "Stop the node and convert it into the first node of a cluster, keeping its data:"
+                        + " node-agent init --data-dir DIR");
     }
 
     private Object config() {

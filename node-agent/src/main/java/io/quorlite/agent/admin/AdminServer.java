@@ -85,7 +85,8 @@ public final class AdminServer implements AutoCloseable {
      */
     public void listen(Path socket) throws IOException {
         if (!Epoll.isAvailable()) {
-            LOG.warn("the admin socket is disabled: Unix sockets require Linux epoll, which is not available" + " on this host");
+            LOG.warn("the admin socket is disabled: Unix sockets require Linux epoll, which is not available"
+                    + " on this host");
             return;
         }
         Files.deleteIfExists(socket); // stale: only the holder of the data directory lock serves it

@@ -65,7 +65,8 @@ public final class BackupRoute {
             return reply;
         } catch (DatastoreException e) {
             if (e.kind() == DatastoreException.Kind.OVERLOADED) {
-                throw new Refusal(ExitCode.CONFLICT, "BACKUP_UNDER_WAY", "Cannot create the backup: " + e.getMessage(), "");
+                throw new Refusal(
+                        ExitCode.CONFLICT, "BACKUP_UNDER_WAY", "Cannot create the backup: " + e.getMessage(), "");
             }
             if (e.kind() == DatastoreException.Kind.KEY_NOT_FOUND) {
                 throw new Refusal(

@@ -68,18 +68,21 @@ public final class BackupScheduleRoute {
         long everyMillis = change.every() == null ? known.everyMillis() : checkedMillis(change.every());
         int keep = change.keep() == null ? known.keep() : change.keep();
         if (keep < 1 || keep > BackupSettings.KEEP_MAX) {
-            throw new Refusal(ExitCode.USAGE, "the number of backups to keep must be between 1 and " + BackupSettings.KEEP_MAX + ", not " + keep);
+            throw new Refusal(
+                    ExitCode.USAGE,
+                    "the number of backups to keep must be between 1 and " + BackupSettings.KEEP_MAX + ", not " + keep);
         }
         ClusterSchedule next = new ClusterSchedule(change.on() == null ? known.on() : change.on(), everyMillis, keep);
-        var unusedOutcome =
-                Steps.done(records.commit(SystemTxn.put(ClusterSchedule.RECORD, next.encode())), "saving the backup schedule");
+        var unusedOutcome = Steps.done(
+                records.commit(SystemTxn.put(ClusterSchedule.RECORD, next.encode())), "saving the backup schedule");
         return shown();
     }
 
     private static long checkedMillis(long seconds) {
         Duration every = Duration.ofSeconds(Math.min(Math.max(0, seconds), Integer.MAX_VALUE));
         if (!BackupSettings.isInterval(every)) {
-            throw new Refusal(ExitCode.USAGE, "the backup interval must be between 5 s and 366 d, not " + seconds + " s");
+            throw new Refusal(
+                    ExitCode.USAGE, "the backup interval must be between 5 s and 366 d, not " + seconds + " s");
         }
         return every.toMillis();
     }

@@ -202,7 +202,9 @@ public final class Certificates {
             throw new Refusal(
                     ExitCode.REFUSED_UNSAFE,
                     "OWN_CERTIFICATE",
-                    "Refused: " + name + " cannot revoke its own certificate, because it would lose access to the cluster. Run the" + " command on another node, or remove this node: node-agent leave.",
+                    "Refused: " + name
+                            + " cannot revoke its own certificate, because it would lose access to the cluster. Run the"
+                            + " command on another node, or remove this node: node-agent leave.",
                     "");
         }
         try {
@@ -226,7 +228,8 @@ public final class Certificates {
     private Object shutOut(AdminRequest request) throws Exception {
         String name = request.parameter("name");
         Member member = MemberOperations.named(node.members().all(), name)
-                .orElseThrow(() -> new Refusal(ExitCode.CONFLICT, "CHANGED", name + " was removed from the cluster during this request.", ""));
+                .orElseThrow(() -> new Refusal(
+                        ExitCode.CONFLICT, "CHANGED", name + " was removed from the cluster during this request.", ""));
         guard.require(QuorumGuard.Action.SHUT_OUT, member, request.flag("force"));
         if (member.id() == node.store().status().replication().memberId()) {
             return leader.afterAnotherOne(request);
@@ -267,7 +270,10 @@ public final class Certificates {
                 .distinct()
                 .collect(Collectors.joining(", "));
         return new Refusal(
-                ExitCode.USAGE, "NOT_FOUND", "No node, client or admin named '" + name + "' has a certificate. Certificate holders: " + holders, "");
+                ExitCode.USAGE,
+                "NOT_FOUND",
+                "No node, client or admin named '" + name + "' has a certificate. Certificate holders: " + holders,
+                "");
     }
 
     /**

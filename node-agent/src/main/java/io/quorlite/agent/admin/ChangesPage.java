@@ -65,7 +65,8 @@ final class ChangesPage implements WatchSink {
             fail(new Refusal(
                     ExitCode.USAGE,
                     "COMPACTED",
-                    "Revision " + next + " has been compacted; changes are available after revision " + compacted.compactRevision() + ".",
+                    "Revision " + next + " has been compacted; changes are available after revision "
+                            + compacted.compactRevision() + ".",
                     ""));
         } else if (message instanceof WatchMessage.Rejected rejected) {
             fail(new Refusal(ExitCode.USAGE, "WATCH", "Cannot create the watch: " + rejected.reason(), ""));

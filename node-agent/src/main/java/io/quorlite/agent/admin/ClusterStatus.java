@@ -63,7 +63,8 @@ public record ClusterStatus(
         if (!known.isEmpty() && known.stream().allMatch(member -> isLater(member.version(), version))) {
             all.add(new Warning(
                     "W-UPGRADE",
-                    "all nodes are upgraded, but the cluster version is still " + version + ". To enable the new features (this cannot be undone): node-agent upgrade finalize"));
+                    "all nodes are upgraded, but the cluster version is still " + version
+                            + ". To enable the new features (this cannot be undone): node-agent upgrade finalize"));
         }
         return new ClusterStatus(
                 apiVersion,

@@ -62,7 +62,9 @@ final class ClusterSummary {
          */
         @Nullable String notYet(Instant now) {
             return now.isBefore(begin)
-                    ? "clients cannot connect until " + begin + ", in " + Durations.words(Duration.between(now, begin)) + ": the cluster's certificates are not valid yet, because the clock was ahead when they" + " were issued. Replace them: node-agent certs rotate-ca"
+                    ? "clients cannot connect until " + begin + ", in " + Durations.words(Duration.between(now, begin))
+                            + ": the cluster's certificates are not valid yet, because the clock was ahead when they"
+                            + " were issued. Replace them: node-agent certs rotate-ca"
                     : null;
         }
     }
@@ -264,7 +266,9 @@ final class ClusterSummary {
     private record Health(String state, String message) {}
 
     private static final Health BEING_REBUILT = new Health(
-            "degraded", "its data is corrupt and is being replaced by a snapshot from another node; it votes but" + " serves no requests");
+            "degraded",
+            "its data is corrupt and is being replaced by a snapshot from another node; it votes but"
+                    + " serves no requests");
 
     private static Health health(
             Known known,
@@ -284,7 +288,8 @@ final class ClusterSummary {
             if (status.alarms().contains("CORRUPT")) {
                 return new Health(
                         "degraded",
-                        "some of its data is corrupt, and reads of that data fail. Restore a backup: node-agent" + " restore FILE");
+                        "some of its data is corrupt, and reads of that data fail. Restore a backup: node-agent"
+                                + " restore FILE");
             }
             if (!status.alarms().isEmpty()) {
                 return new Health("degraded", "alarm: " + String.join(", ", status.alarms()));
@@ -306,8 +311,10 @@ final class ClusterSummary {
                 return new Health(
                         "degraded",
                         (peers > 0
-                                        ? "serves all data except these SQL databases, which are being replaced by a snapshot from" + " another node: "
-                                        : "serves all data except these corrupt SQL databases, which must be restored from a backup" + " (node-agent restore FILE): ")
+                                        ? "serves all data except these SQL databases, which are being replaced by a snapshot from"
+                                                + " another node: "
+                                        : "serves all data except these corrupt SQL databases, which must be restored from a backup"
+                                                + " (node-agent restore FILE): ")
                                 + String.join(", ", lacking));
             }
             List<String> roomless = status.databasesOrNone().stream()
@@ -317,7 +324,9 @@ final class ClusterSummary {
             if (!roomless.isEmpty()) {
                 return new Health(
                         "degraded",
-                        "serves all data except these SQL databases, which are suspended because its disk is full" + " (they resume automatically after space is freed) or after an error (see its log): " + String.join(", ", roomless));
+                        "serves all data except these SQL databases, which are suspended because its disk is full"
+                                + " (they resume automatically after space is freed) or after an error (see its log): "
+                                + String.join(", ", roomless));
             }
             if (progress != null && progress.copying()) {
                 return new Health("healthy", "receiving a snapshot");
@@ -366,20 +375,26 @@ final class ClusterSummary {
                     "W-TWO-VOTERS", "2 voters tolerate 0 failures: losing either stops writes. Add one more node."));
         }
         if (authorityEnd.minus(AUTHORITY_WARNING).isBefore(now)) {
-            warnings.add(new Warning(
-                    "W-AUTHORITY",
-                    "the cluster's CA certificate " + (authorityEnd.isBefore(now) ? "expired" : "expires") + " at " + authorityEnd + "; no certificate that it issued is valid after that. Rotate the CA: node-agent certs rotate-ca"));
+            warnings.add(
+                    new Warning(
+                            "W-AUTHORITY",
+                            "the cluster's CA certificate " + (authorityEnd.isBefore(now) ? "expired" : "expires")
+                                    + " at " + authorityEnd
+                                    + "; no certificate that it issued is valid after that. Rotate the CA: node-agent certs rotate-ca"));
         }
         for (MemberStatus member : members) {
             Duration left = left(member.certNotAfter(), now);
             if (left != null && left.isNegative()) {
                 warnings.add(new Warning(
                         "W-CERTIFICATE",
-                        "the certificate of " + member.name() + " has expired: clients and nodes of older versions reject it. It is renewed automatically" + " when that node reaches a leader."));
+                        "the certificate of " + member.name()
+                                + " has expired: clients and nodes of older versions reject it. It is renewed automatically"
+                                + " when that node reaches a leader."));
             } else if (left != null && left.compareTo(CERTIFICATE_WARNING) < 0 && left.toHours() > 1) {
                 warnings.add(new Warning(
                         "W-CERTIFICATE",
-                        "the certificate of " + member.name() + " expires in " + Durations.words(left) + " and has not been renewed"));
+                        "the certificate of " + member.name() + " expires in " + Durations.words(left)
+                                + " and has not been renewed"));
             }
         }
         return warnings;
@@ -415,11 +430,16 @@ final class ClusterSummary {
         }
         for (String alarm : alarms) {
             if (alarm.endsWith(UNTIL_DISARMED)) {
-                return "the " + alarm.replace(UNTIL_DISARMED, "") + " alarm is raised: " + (alarm.startsWith("CORRUPT") ? "all writes are rejected" : "only writes that free space are accepted") + " until it is cleared. Fix the cause, then run: etcdctl alarm disarm";
+                return "the " + alarm.replace(UNTIL_DISARMED, "") + " alarm is raised: "
+                        + (alarm.startsWith("CORRUPT")
+                                ? "all writes are rejected"
+                                : "only writes that free space are accepted")
+                        + " until it is cleared. Fix the cause, then run: etcdctl alarm disarm";
             }
         }
         if (alarms.contains("NOSPACE")) {
-            return "the storage quota is exhausted: only writes that free space are accepted. Delete" + " unneeded keys, then compact: node-agent compact; or raise storage.quotaBytes";
+            return "the storage quota is exhausted: only writes that free space are accepted. Delete"
+                    + " unneeded keys, then compact: node-agent compact; or raise storage.quotaBytes";
         }
         if (alarms.contains(HeapWarnings.ALARM)) {
             return "the key index has reached its share of the heap, so only deletions and compactions are accepted. Delete keys and"
@@ -433,7 +453,8 @@ final class ClusterSummary {
                     : spare == 0
                             ? "losing one more node stops writes."
                             : "losing " + (spare + 1) + " more voters stops writes.";
-            return consequence + " Start " + names + ", or remove and replace the failed node: node-agent remove-node " + down.get(0);
+            return consequence + " Start " + names + ", or remove and replace the failed node: node-agent remove-node "
+                    + down.get(0);
         }
         return members.stream()
                 .filter(member -> member.state().equals("degraded"))
@@ -453,6 +474,8 @@ final class ClusterSummary {
                 .filter(member -> member.state().equals("down"))
                 .map(member -> member.name() + " (" + member.message().replace("not reachable: ", "") + ")")
                 .collect(Collectors.joining(", "));
-        return ClusterStatus.NO_LEADER + ": " + quorum.healthy() + " of " + quorum.voters() + " voters reachable" + (here.isEmpty() ? "" : " (" + here + ")") + "." + (away.isEmpty() ? " An election is in progress." : " Not reachable: " + away + ".");
+        return ClusterStatus.NO_LEADER + ": " + quorum.healthy() + " of " + quorum.voters() + " voters reachable"
+                + (here.isEmpty() ? "" : " (" + here + ")") + "."
+                + (away.isEmpty() ? " An election is in progress." : " Not reachable: " + away + ".");
     }
 }

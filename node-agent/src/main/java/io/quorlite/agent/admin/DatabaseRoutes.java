@@ -69,7 +69,11 @@ public final class DatabaseRoutes {
                 case KEY_NOT_FOUND -> missing(name);
                 case OVERLOADED -> new Refusal(ExitCode.CONFLICT, "EXPORT_UNDER_WAY", message, "");
                 case NO_LEADER ->
-                    new Refusal(ExitCode.NO_LEADER, "MAY_LACK_WRITES", message, "Use --stale to export this node's local data, which may lack recent writes.");
+                    new Refusal(
+                            ExitCode.NO_LEADER,
+                            "MAY_LACK_WRITES",
+                            message,
+                            "Use --stale to export this node's local data, which may lack recent writes.");
                 case CORRUPT ->
                     new Refusal(
                             ExitCode.CORRUPTION,
@@ -87,6 +91,8 @@ public final class DatabaseRoutes {
                 ExitCode.USAGE,
                 "NO_DATABASE",
                 "Database " + name + " does not exist.",
-                names.isEmpty() ? "The cluster has no SQL databases yet." : "Existing databases: " + String.join(", ", names));
+                names.isEmpty()
+                        ? "The cluster has no SQL databases yet."
+                        : "Existing databases: " + String.join(", ", names));
     }
 }

@@ -72,8 +72,10 @@ public record DatabaseSummary(String name, long sizeBytes, long lagEntries, Stri
      */
     private static String copies(List<String> without, int all) {
         return without.size() == all
-                ? "no node has an intact replica: restore a backup, or export the remaining data and drop" + " the database"
-                : String.join(", ", without.stream().sorted().toList()) + (without.size() == 1 ? " needs" : " need") + " a snapshot from another node";
+                ? "no node has an intact replica: restore a backup, or export the remaining data and drop"
+                        + " the database"
+                : String.join(", ", without.stream().sorted().toList()) + (without.size() == 1 ? " needs" : " need")
+                        + " a snapshot from another node";
     }
 
     private static String rooms(List<String> without) {

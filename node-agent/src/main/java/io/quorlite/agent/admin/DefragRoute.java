@@ -1,11 +1,11 @@
 package io.quorlite.agent.admin;
 
-import io.quorlite.agent.refusal.Suggestion;
 import com.google.gson.JsonObject;
 import io.quorlite.agent.http.HttpReply;
 import io.quorlite.agent.refusal.Diagnosis;
 import io.quorlite.agent.refusal.ExitCode;
 import io.quorlite.agent.refusal.Refusal;
+import io.quorlite.agent.refusal.Suggestion;
 import io.quorlite.datastore.DefragmentResult;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.ReplicationStatus;
@@ -89,7 +89,8 @@ public final class DefragRoute {
                 .orElseThrow(() -> new Refusal(
                         ExitCode.UNREACHABLE,
                         "MEMBER_UNKNOWN",
-                        "Cannot forward the request to " + member.name() + ": it has not published an admin API address.",
+                        "Cannot forward the request to " + member.name()
+                                + ": it has not published an admin API address.",
                         "Run the command on that node's host: " + Suggestion.on(member.name(), "defrag")));
         String forwardedFor = NodeRecord.hex(self) + " " + request.caller().address();
         HttpReply reply = other.exchange(
@@ -110,7 +111,8 @@ public final class DefragRoute {
             throw new Refusal(
                     ExitCode.TIMEOUT,
                     "TIMEOUT",
-                    "Defragmentation of " + node.name() + " did not finish within " + longest.toSeconds() + " s and is still running.",
+                    "Defragmentation of " + node.name() + " did not finish within " + longest.toSeconds()
+                            + " s and is still running.",
                     "");
         } catch (ExecutionException e) {
             throw Diagnosis.refusal(e);

@@ -20,7 +20,8 @@ final class DiskRoom {
         NodeStatus.Disk disk = status.disk();
         return disk == null || !disk.isFull()
                 ? null
-                : "its disk is full" + (disk.room().equals("none") ? "" : " (" + Sizes.words(disk.freeBytes()) + " free)");
+                : "its disk is full"
+                        + (disk.room().equals("none") ? "" : " (" + Sizes.words(disk.freeBytes()) + " free)");
     }
 
     /** Returns a message that names the full disks and the remedy, or null if no disk is full. */
@@ -30,7 +31,10 @@ final class DiskRoom {
             return null;
         }
         String names = full.stream().map(NodeStatus::name).collect(Collectors.joining(", "));
-        return (full.size() == 1 ? "the disk of " + names + " is" : "the disks of " + names + " are") + " full: " + (full.size() == 1 ? "that node accepts" : "those nodes accept") + " only reads, and writes that free space. Free disk space, or delete keys and compact:" + " node-agent compact. Writes then resume automatically";
+        return (full.size() == 1 ? "the disk of " + names + " is" : "the disks of " + names + " are") + " full: "
+                + (full.size() == 1 ? "that node accepts" : "those nodes accept")
+                + " only reads, and writes that free space. Free disk space, or delete keys and compact:"
+                + " node-agent compact. Writes then resume automatically";
     }
 
     /** Returns {@code warnings}, plus a warning for each member that is low on disk space. */
@@ -41,7 +45,8 @@ final class DiskRoom {
             if (disk != null) {
                 all.add(new Warning(
                         "W-DISK",
-                        status.name() + " is low on disk space: " + Sizes.words(disk.freeBytes()) + " free of " + Sizes.words(disk.totalBytes()) + ". Writes are rejected when the disk is full."));
+                        status.name() + " is low on disk space: " + Sizes.words(disk.freeBytes()) + " free of "
+                                + Sizes.words(disk.totalBytes()) + ". Writes are rejected when the disk is full."));
             }
         }
         return all;

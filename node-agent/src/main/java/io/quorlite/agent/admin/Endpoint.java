@@ -43,6 +43,7 @@ public sealed interface Endpoint {
         }
         throw new Refusal(
                 ExitCode.USAGE,
-                "--endpoint: '" + text + "' must have the form unix:///path/admin.sock or https://host:2382; plain HTTP is not supported");
+                "--endpoint: '" + text
+                        + "' must have the form unix:///path/admin.sock or https://host:2382; plain HTTP is not supported");
     }
 }

@@ -66,7 +66,8 @@ public final class EventsCleanup {
                 throw new Refusal(
                         ExitCode.USAGE,
                         "MALFORMED",
-                        "Unknown field '" + field + "' in the request; no events were deleted. Valid fields: " + String.join(", ", FIELDS.stream().sorted().toList()) + ".",
+                        "Unknown field '" + field + "' in the request; no events were deleted. Valid fields: "
+                                + String.join(", ", FIELDS.stream().sorted().toList()) + ".",
                         "");
             }
         }

@@ -25,7 +25,11 @@ final class HeapWarnings {
             if (index != null && index.isNearLimit()) {
                 all.add(new Warning(
                         "W-HEAP",
-                        "the key index of " + member.name() + " uses " + Sizes.words(index.usedBytes()) + " of its heap limit of " + Sizes.words(index.limitBytes()) + ". At the limit only deletions and compactions are accepted. Delete keys and compact, or" + " restart the nodes one by one with NODE_AGENT_HEAP=" + HeapLimits.heapFor(index.usedBytes()) + " or more"));
+                        "the key index of " + member.name() + " uses " + Sizes.words(index.usedBytes())
+                                + " of its heap limit of " + Sizes.words(index.limitBytes())
+                                + ". At the limit only deletions and compactions are accepted. Delete keys and compact, or"
+                                + " restart the nodes one by one with NODE_AGENT_HEAP="
+                                + HeapLimits.heapFor(index.usedBytes()) + " or more"));
             }
         }
         return all;

@@ -113,7 +113,8 @@ final class JoinOperations {
         try {
             id = TokenId.parse(request.parameter("id"));
         } catch (IllegalArgumentException e) {
-            throw new Refusal(ExitCode.USAGE, "'" + request.parameter("id") + "' is not a valid token ID (example: k3x9q2)");
+            throw new Refusal(
+                    ExitCode.USAGE, "'" + request.parameter("id") + "' is not a valid token ID (example: k3x9q2)");
         }
         return shown(admissions.tokens().revoke(id));
     }

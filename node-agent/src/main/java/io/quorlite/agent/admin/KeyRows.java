@@ -56,7 +56,8 @@ public final class KeyRows {
      */
     private AdminReply paced(AdminRequest request, Work work) throws InterruptedException {
         if (!turn.tryAcquire(TURN_SECONDS_MAX, TimeUnit.SECONDS)) { // each waiter occupies an operator thread
-            throw new Refusal(ExitCode.UNREACHABLE, "BUSY", "This node is busy exporting keys to other clients.", "Try again.");
+            throw new Refusal(
+                    ExitCode.UNREACHABLE, "BUSY", "This node is busy exporting keys to other clients.", "Try again.");
         }
         Pace pace;
         Bytes page;

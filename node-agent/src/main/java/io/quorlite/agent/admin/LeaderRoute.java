@@ -126,7 +126,8 @@ final class LeaderRoute {
                 .orElseThrow(() -> new Refusal(
                         ExitCode.UNREACHABLE,
                         "LEADER_UNKNOWN",
-                        "Cannot forward the request to the leader: it has not published an admin API address. Run" + " the command on the leader.",
+                        "Cannot forward the request to the leader: it has not published an admin API address. Run"
+                                + " the command on the leader.",
                         "Find the leader: node-agent status"));
     }
 }

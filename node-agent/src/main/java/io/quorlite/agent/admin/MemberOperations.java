@@ -113,7 +113,8 @@ final class MemberOperations {
     /** Cancels a pending join. Returns after the join's record is deleted and its use of the token is refunded. */
     private Object takeBack(Joining joining) throws Exception {
         newcomers.giveUp(joining.id());
-        Steps.await("the pending join of " + joining.name() + " to be cancelled", () -> !newcomers.isJoining(joining.id()));
+        Steps.await(
+                "the pending join of " + joining.name() + " to be cancelled", () -> !newcomers.isJoining(joining.id()));
         return result(joining.memberId(), joining.name(), "removed");
     }
 
@@ -139,7 +140,8 @@ final class MemberOperations {
             return Role.valueOf(word);
         } catch (IllegalArgumentException e) {
             throw new Refusal(
-                    ExitCode.USAGE, "the role must be voter, standby, spare or auto, not " + word.toLowerCase(Locale.ROOT));
+                    ExitCode.USAGE,
+                    "the role must be voter, standby, spare or auto, not " + word.toLowerCase(Locale.ROOT));
         }
     }
 
@@ -200,7 +202,10 @@ final class MemberOperations {
         }
         if (store.members().stream().filter(member -> !member.learner()).count() < 2) {
             throw new Refusal(
-                    ExitCode.REFUSED_UNSAFE, "NO_VOTER", "Refused: the cluster has no other voter to transfer leadership to.", "");
+                    ExitCode.REFUSED_UNSAFE,
+                    "NO_VOTER",
+                    "Refused: the cluster has no other voter to transfer leadership to.",
+                    "");
         }
         long leaderId =
                 leader.transferLeadership(target == null ? 0 : target.id()).leaderId();

@@ -26,7 +26,8 @@ final class NodeMetrics {
 
     static String text(LocalNode node, EtcdServer clients) {
         MetricsText text = new MetricsText();
-        text.gauge("quorlite_build_info", "Always 1; the version label is the running Quorlite version.").add(1, "version", node.version());
+        text.gauge("quorlite_build_info", "Always 1; the version label is the running Quorlite version.")
+                .add(1, "version", node.version());
         part(text, node);
         certificates(text, node);
         disk(text, node);
@@ -37,7 +38,9 @@ final class NodeMetrics {
                 .add(index.limitBytes());
         text.gauge("quorlite_data_damaged", "Whether this node has corrupt data that is not repaired yet.")
                 .add(node.store().counts().isDamaged());
-        text.counter("quorlite_rebuilds_total", "Number of times this node's corrupt data was replaced by a snapshot from another node.")
+        text.counter(
+                        "quorlite_rebuilds_total",
+                        "Number of times this node's corrupt data was replaced by a snapshot from another node.")
                 .add(node.store().counts().rebuilds());
         databases(text, node.store().databases().status(), node.store().counts().sqlRebuilds());
         sqlQuota(text, node.store().databases());
@@ -59,13 +62,13 @@ final class NodeMetrics {
                 .add(members.stream().anyMatch(member -> member.id() == group.memberId() && !member.learner()));
         text.gauge("quorlite_voters", "Number of voters in the cluster.")
                 .add(members.stream().filter(member -> !member.learner()).count());
-        text.gauge("quorlite_term", "Current Raft term.")
-                .add(group.term());
+        text.gauge("quorlite_term", "Current Raft term.").add(group.term());
     }
 
     private static void certificates(MetricsText text, LocalNode node) {
-        MetricsText.Metric ends =
-                text.gauge("quorlite_certificate_not_after_timestamp_seconds", "Expiry time of the node or CA certificate, in Unix seconds.");
+        MetricsText.Metric ends = text.gauge(
+                "quorlite_certificate_not_after_timestamp_seconds",
+                "Expiry time of the node or CA certificate, in Unix seconds.");
         Instant own = node.certificateEnd().get();
         if (own != null) {
             ends.addSeconds(nanos(own), "certificate", "node");
@@ -81,11 +84,16 @@ final class NodeMetrics {
         DiskStatus disk = node.store().disk();
         text.gauge("quorlite_disk_free_bytes", "Free space on the data directory's disk, in bytes.")
                 .add(disk.freeBytes());
-        text.gauge("quorlite_disk_size_bytes", "Total size of the data directory's disk, in bytes.").add(disk.totalBytes());
-        text.gauge("quorlite_disk_reserve_bytes", "Disk space that the node reserves for use when the disk is full, in bytes.")
+        text.gauge("quorlite_disk_size_bytes", "Total size of the data directory's disk, in bytes.")
+                .add(disk.totalBytes());
+        text.gauge(
+                        "quorlite_disk_reserve_bytes",
+                        "Disk space that the node reserves for use when the disk is full, in bytes.")
                 .add(node.store().counts().diskReserveBytes());
         MetricsText.Metric room = text.gauge(
-                "quorlite_disk_room", "Free disk space level: 1 for the current level, 0 for the others. Writes are rejected at" + " levels full and none.");
+                "quorlite_disk_room",
+                "Free disk space level: 1 for the current level, 0 for the others. Writes are rejected at"
+                        + " levels full and none.");
         for (DiskStatus.Room one : DiskStatus.Room.values()) {
             room.add(one == disk.room(), "room", word(one));
         }
@@ -96,15 +104,21 @@ final class NodeMetrics {
         if (databases.isEmpty()) {
             return;
         }
-        text.counter("quorlite_sql_rebuilds_total", "Number of times an SQL database was replaced by a snapshot from another node.")
+        text.counter(
+                        "quorlite_sql_rebuilds_total",
+                        "Number of times an SQL database was replaced by a snapshot from another node.")
                 .add(rebuilds);
-        MetricsText.Metric size = text.gauge("quorlite_sql_database_size_bytes", "Size of the SQL database on this node, in bytes.");
+        MetricsText.Metric size =
+                text.gauge("quorlite_sql_database_size_bytes", "Size of the SQL database on this node, in bytes.");
         databases.forEach(one -> size.add(one.bytes(), "database", one.name()));
         MetricsText.Metric lag = text.gauge(
-                "quorlite_sql_database_lag_entries", "Number of Raft log entries not yet applied to the SQL database on this node.");
+                "quorlite_sql_database_lag_entries",
+                "Number of Raft log entries not yet applied to the SQL database on this node.");
         databases.forEach(one -> lag.add(one.lagEntries(), "database", one.name()));
         MetricsText.Metric lacking = text.gauge(
-                "quorlite_sql_database_needs_copy", "Whether the SQL database is unavailable on this node until a snapshot from another node" + " is installed.");
+                "quorlite_sql_database_needs_copy",
+                "Whether the SQL database is unavailable on this node until a snapshot from another node"
+                        + " is installed.");
         databases.forEach(one -> lacking.add(one.needsCopy(), "database", one.name()));
         MetricsText.Metric roomless = text.gauge(
                 "quorlite_sql_database_needs_room",
@@ -115,9 +129,13 @@ final class NodeMetrics {
     /** Adds the SQL quota metrics, if a quota is set. */
     private static void sqlQuota(MetricsText text, Databases databases) {
         if (databases.quotaBytes() > 0) {
-            text.gauge("quorlite_sql_files_bytes", "Total size of all SQL database files that counts against the SQL quota, in bytes.")
+            text.gauge(
+                            "quorlite_sql_files_bytes",
+                            "Total size of all SQL database files that counts against the SQL quota, in bytes.")
                     .add(databases.fileBytes());
-            text.gauge("quorlite_sql_quota_bytes", "Quota for all SQL databases, in bytes. At the quota, only writes that free space are accepted.")
+            text.gauge(
+                            "quorlite_sql_quota_bytes",
+                            "Quota for all SQL databases, in bytes. At the quota, only writes that free space are accepted.")
                     .add(databases.quotaBytes());
         }
     }
@@ -150,11 +168,14 @@ final class NodeMetrics {
         if (progress.isEmpty()) {
             return; // only the leader tracks progress
         }
-        text.gauge("quorlite_copies_sending", "Number of nodes that are being sent a snapshot. Reported by the leader only.")
+        text.gauge(
+                        "quorlite_copies_sending",
+                        "Number of nodes that are being sent a snapshot. Reported by the leader only.")
                 .add(progress.stream().filter(MemberProgress::copying).count());
         long last = node.store().status().replication().lastIndex();
-        MetricsText.Metric lag =
-                text.gauge("quorlite_member_lag_entries", "Number of Raft log entries by which a node lags behind the leader. Reported by the leader only.");
+        MetricsText.Metric lag = text.gauge(
+                "quorlite_member_lag_entries",
+                "Number of Raft log entries by which a node lags behind the leader. Reported by the leader only.");
         for (MemberProgress one : progress) {
             lag.add(Math.max(0, last - one.matchIndex()), "member", name(node, one.memberId()));
         }
@@ -163,17 +184,24 @@ final class NodeMetrics {
     private static void clients(MetricsText text, EtcdServer clients) {
         text.gauge("quorlite_client_connections", "Number of open TCP connections to the etcd client port.")
                 .add(clients.connections());
-        text.gauge("quorlite_unread_answer_bytes", "Size of buffered responses that clients have not read yet, in bytes.")
+        text.gauge(
+                        "quorlite_unread_answer_bytes",
+                        "Size of buffered responses that clients have not read yet, in bytes.")
                 .add(clients.unreadBytes());
         text.gauge("quorlite_unread_event_bytes", "Size of watch events queued for clients, in bytes.")
                 .add(clients.queuedWatchBytes());
         if (clients.calls().listener() instanceof Traces traces) {
-            text.counter("quorlite_trace_spans_total", "Number of trace spans, by outcome: sent to the collector or dropped.")
+            text.counter(
+                            "quorlite_trace_spans_total",
+                            "Number of trace spans, by outcome: sent to the collector or dropped.")
                     .add(traces.sent(), "outcome", "sent")
                     .add(traces.dropped(), "outcome", "dropped");
         }
         ClientLimits limits = clients.clientLimits();
-        text.gauge("quorlite_client_limit_bytes", "Limit on buffered responses (answers) and on queued watch events (events) over all" + " clients, in bytes.")
+        text.gauge(
+                        "quorlite_client_limit_bytes",
+                        "Limit on buffered responses (answers) and on queued watch events (events) over all"
+                                + " clients, in bytes.")
                 .add(limits.answerBytesMax(), "of", "answers")
                 .add(limits.watchBytesMax(), "of", "events");
     }

@@ -25,7 +25,8 @@ final class OlderNode {
         return new Refusal(
                 ExitCode.VERSION_SKEW,
                 "OLDER_NODE",
-                "The node " + (here ? "on this host" : "at " + endpoint) + " runs an older version that does not support this operation.",
+                "The node " + (here ? "on this host" : "at " + endpoint)
+                        + " runs an older version that does not support this operation.",
                 here ? "Restart the node with this version: node-agent restart" : "Upgrade that node first.");
     }
 }

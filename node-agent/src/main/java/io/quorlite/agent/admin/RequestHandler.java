@@ -142,7 +142,11 @@ final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> 
                 : AdminReply.json(
                         405,
                         Json.write(new ErrorReply(
-                                "Error", "METHOD", ExitCode.USAGE.number(), "method not allowed: " + path + " supports " + allowed, null)));
+                                "Error",
+                                "METHOD",
+                                ExitCode.USAGE.number(),
+                                "method not allowed: " + path + " supports " + allowed,
+                                null)));
     }
 
     private AdminReply forbidden(AdminRequest request, String problem, String advice) {

@@ -54,7 +54,12 @@ public final class RestoreRoute {
     private Object plan(AdminRequest request) {
         BackupFacts backup = request.body(BackupFacts.class);
         if (backup.bytes() <= 0 || backup.revision() <= 0) {
-            throw new Refusal(ExitCode.USAGE, "MALFORMED", "The restore plan request must include the backup's size (bytes) and revision, both" + " greater than 0.", "");
+            throw new Refusal(
+                    ExitCode.USAGE,
+                    "MALFORMED",
+                    "The restore plan request must include the backup's size (bytes) and revision, both"
+                            + " greater than 0.",
+                    "");
         }
         try {
             return store.planRestore(backup, options(request));
@@ -111,7 +116,11 @@ public final class RestoreRoute {
 
     private static void requireClient(Path file) {
         if (Files.notExists(file)) {
-            throw new Refusal(ExitCode.INTERRUPTED, "CLIENT_GONE", "The restore was cancelled because the client disconnected; nothing was restored.", "");
+            throw new Refusal(
+                    ExitCode.INTERRUPTED,
+                    "CLIENT_GONE",
+                    "The restore was cancelled because the client disconnected; nothing was restored.",
+                    "");
         }
     }
 

@@ -1,8 +1,8 @@
 package io.quorlite.agent.admin;
 
-import io.quorlite.agent.refusal.Suggestion;
 import io.quorlite.agent.admin.ClusterStatus.Warning;
 import io.quorlite.agent.config.Sizes;
+import io.quorlite.agent.refusal.Suggestion;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -24,12 +24,22 @@ public record SqlRoom(long usedBytes, long quotaBytes) {
         if (room != null && room.usedBytes >= NEARLY * room.quotaBytes) {
             all.add(new Warning(
                     "W-SQL-QUOTA",
-                    "SQL databases use " + Sizes.words(room.usedBytes) + " of their quota of " + Sizes.words(room.quotaBytes) + ". At the quota, only writes that free space are accepted. Delete rows and run VACUUM, or" + " raise the quota: " + Suggestion.on("each node", "config set storage.sqlQuotaBytes=SIZE")));
+                    "SQL databases use " + Sizes.words(room.usedBytes) + " of their quota of "
+                            + Sizes.words(room.quotaBytes)
+                            + ". At the quota, only writes that free space are accepted. Delete rows and run VACUUM, or"
+                            + " raise the quota: "
+                            + Suggestion.on("each node", "config set storage.sqlQuotaBytes=SIZE")));
         }
         if (members.stream().map(SqlRoom::quota).distinct().count() > 1) {
             all.add(new Warning(
                     "W-SQL-QUOTAS",
-                    "nodes have different SQL quotas, and the leader's quota applies: " + members.stream().map(member -> member.name() + " " + words(quota(member))).sorted().collect(Collectors.joining(", ")) + ". Set the same quota: " + Suggestion.on("each node", "config set storage.sqlQuotaBytes=SIZE")));
+                    "nodes have different SQL quotas, and the leader's quota applies: "
+                            + members.stream()
+                                    .map(member -> member.name() + " " + words(quota(member)))
+                                    .sorted()
+                                    .collect(Collectors.joining(", "))
+                            + ". Set the same quota: "
+                            + Suggestion.on("each node", "config set storage.sqlQuotaBytes=SIZE")));
         }
         return all;
     }

@@ -54,7 +54,9 @@ public final class StatusPage {
         try {
             return Long.parseLong(values.get(0));
         } catch (NumberFormatException e) {
-            throw new Refusal(ExitCode.USAGE, "the query parameter 'after' must be an integer step number, not '" + values.get(0) + "'");
+            throw new Refusal(
+                    ExitCode.USAGE,
+                    "the query parameter 'after' must be an integer step number, not '" + values.get(0) + "'");
         }
     }
 

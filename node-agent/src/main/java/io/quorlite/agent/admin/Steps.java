@@ -50,7 +50,8 @@ final class Steps {
             throw new Refusal(
                     ExitCode.TIMEOUT,
                     "TIMEOUT",
-                    "Timed out after " + CHANGE.toSeconds() + " s while " + what + "; the operation may still complete.",
+                    "Timed out after " + CHANGE.toSeconds() + " s while " + what
+                            + "; the operation may still complete.",
                     "See: node-agent status");
         } catch (ExecutionException e) {
             throw refusal(Diagnosis.unwrap(e), what);

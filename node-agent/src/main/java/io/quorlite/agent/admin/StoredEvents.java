@@ -48,7 +48,8 @@ final class StoredEvents {
     static List<KeyRange> ranges(EventsWish wish) {
         String namespace = wish.namespace();
         if (namespace != null && !NAMESPACE.matcher(namespace).matches()) {
-            throw new Refusal(ExitCode.USAGE, "NAMESPACE", "'" + namespace + "' is not a valid Kubernetes namespace name.", "");
+            throw new Refusal(
+                    ExitCode.USAGE, "NAMESPACE", "'" + namespace + "' is not a valid Kubernetes namespace name.", "");
         }
         Bytes after = wish.after() == null ? Bytes.EMPTY : decode(wish.after());
         List<KeyRange> ranges = new ArrayList<>();
@@ -96,7 +97,11 @@ final class StoredEvents {
         try {
             return Bytes.wrap(Base64.getUrlDecoder().decode(text));
         } catch (IllegalArgumentException e) {
-            throw new Refusal(ExitCode.USAGE, "MALFORMED", "Invalid cursor: 'after' must be the 'next' value of a previous response.", "");
+            throw new Refusal(
+                    ExitCode.USAGE,
+                    "MALFORMED",
+                    "Invalid cursor: 'after' must be the 'next' value of a previous response.",
+                    "");
         }
     }
 }

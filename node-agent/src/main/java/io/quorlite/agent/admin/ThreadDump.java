@@ -27,7 +27,8 @@ final class ThreadDump {
         text.append('"' + thread.getThreadName() + "\" " + thread.getThreadState());
         LockInfo lock = thread.getLockInfo();
         if (lock != null) {
-            text.append(" on " + lock + (thread.getLockOwnerName() == null ? "" : " owned by \"" + thread.getLockOwnerName() + '"'));
+            text.append(" on " + lock
+                    + (thread.getLockOwnerName() == null ? "" : " owned by \"" + thread.getLockOwnerName() + '"'));
         }
         text.append('\n');
         StackTraceElement[] frames = thread.getStackTrace();

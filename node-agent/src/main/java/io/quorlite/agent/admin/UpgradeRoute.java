@@ -40,14 +40,18 @@ public final class UpgradeRoute {
             throw new Refusal(
                     ExitCode.CONFLICT,
                     "JOINING",
-                    "Cannot finalize the upgrade while nodes are joining, because they may run an older version: " + String.join(", ", joining) + ".",
+                    "Cannot finalize the upgrade while nodes are joining, because they may run an older version: "
+                            + String.join(", ", joining) + ".",
                     "Try again after the join has completed or was cancelled; see: node-agent status");
         }
         try {
             node.store().finalizeUpgrade().get(SECONDS_MAX, TimeUnit.SECONDS);
         } catch (TimeoutException e) {
             throw new Refusal(
-                    ExitCode.TIMEOUT, "TIMEOUT", "Finalizing the upgrade timed out after " + SECONDS_MAX + " s; it may still complete.", "See: node-agent upgrade");
+                    ExitCode.TIMEOUT,
+                    "TIMEOUT",
+                    "Finalizing the upgrade timed out after " + SECONDS_MAX + " s; it may still complete.",
+                    "See: node-agent upgrade");
         } catch (ExecutionException e) {
             throw refusal(e);
         }

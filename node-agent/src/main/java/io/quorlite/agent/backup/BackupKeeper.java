@@ -260,7 +260,8 @@ public final class BackupKeeper implements AutoCloseable {
         String problem = described.substring(0, Math.min(PROBLEM_CHARS_MAX, described.length()));
         if (!problem.equals(lastProblem)) {
             LOG.warn(
-                    "scheduled backup to {} failed: {}. It is retried with backoff. To use another directory:" + " node-agent config set backup.directory=DIR",
+                    "scheduled backup to {} failed: {}. It is retried with backoff. To use another directory:"
+                            + " node-agent config set backup.directory=DIR",
                     own.directory(),
                     problem);
             lastProblem = problem;

@@ -46,7 +46,8 @@ public record BackupSettings(
         // some YAML parsers read "on" as a string, others as the boolean true
         boolean on = schedule.equals("on") || schedule.equals("true");
         if (!on && !schedule.equals("off") && !schedule.equals("false")) {
-            throw config.wrong(Key.BACKUP_SCHEDULE, "must be on or off, not '" + config.text(Key.BACKUP_SCHEDULE) + "'");
+            throw config.wrong(
+                    Key.BACKUP_SCHEDULE, "must be on or off, not '" + config.text(Key.BACKUP_SCHEDULE) + "'");
         }
         Duration every = config.duration(Key.BACKUP_EVERY);
         if (!isInterval(every)) {

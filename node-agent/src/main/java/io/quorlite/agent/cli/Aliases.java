@@ -39,7 +39,8 @@ final class Aliases {
         }
         List<String> translated = new ArrayList<>(List.of(name));
         translated.addAll(arguments.subList(2, arguments.size()));
-        return new Translation(translated, "'" + String.join(" ", asked) + "' is an alias for 'node-agent " + name + "'");
+        return new Translation(
+                translated, "'" + String.join(" ", asked) + "' is an alias for 'node-agent " + name + "'");
     }
 
     static Translation of(String... arguments) {

@@ -63,8 +63,11 @@ final class BackupCommand extends GroupCommand {
     @Command(
             name = "create",
             description = {
-                "Creates an online backup from a running node: all keys with their history, leases, and" + " SQL databases. The backup is a SQLite database. It gets its final name only after it is" + " complete and verified.",
-                "The backup omits the cluster's certificates, private keys and join tokens. It contains" + " client data as it was stored, including any secrets, so protect the file accordingly."
+                "Creates an online backup from a running node: all keys with their history, leases, and"
+                        + " SQL databases. The backup is a SQLite database. It gets its final name only after it is"
+                        + " complete and verified.",
+                "The backup omits the cluster's certificates, private keys and join tokens. It contains"
+                        + " client data as it was stored, including any secrets, so protect the file accordingly."
             })
     static final class Create extends AgentCommand {
         private static final Duration LIMIT = Duration.ofHours(1);
@@ -73,13 +76,15 @@ final class BackupCommand extends GroupCommand {
         @Option(
                 names = {"-f", "--file"},
                 paramLabel = "FILE",
-                description = "The destination: a new file, a directory, or - for standard output (default: a new" + " timestamped file in the current directory).")
+                description = "The destination: a new file, a directory, or - for standard output (default: a new"
+                        + " timestamped file in the current directory).")
         @Nullable String file;
 
         @Option(
                 names = "--format",
                 paramLabel = "FORMAT",
-                description = "The backup format: quorlite, or etcd for a snapshot that 'etcdutl snapshot restore'" + " accepts (default: ${DEFAULT-VALUE}). 'restore' accepts both.")
+                description = "The backup format: quorlite, or etcd for a snapshot that 'etcdutl snapshot restore'"
+                        + " accepts (default: ${DEFAULT-VALUE}). 'restore' accepts both.")
         BackupFormat format = BackupFormat.QUORLITE;
 
         @Option(
@@ -92,18 +97,22 @@ final class BackupCommand extends GroupCommand {
                 names = "--without",
                 paramLabel = "DATABASE",
                 split = ",",
-                description =
-                        "Exclude this SQL database, for example if it is corrupt and no other node has it. The" + " backup records the exclusion.")
+                description = "Exclude this SQL database, for example if it is corrupt and no other node has it. The"
+                        + " backup records the exclusion.")
         List<String> without = new ArrayList<>();
 
         @Override
         ExitCode execute() throws Exception {
             if (!without.isEmpty() && format != BackupFormat.QUORLITE) {
-                throw new Refusal(ExitCode.USAGE, "--without cannot be used with --format etcd: an etcd snapshot never contains SQL databases");
+                throw new Refusal(
+                        ExitCode.USAGE,
+                        "--without cannot be used with --format etcd: an etcd snapshot never contains SQL databases");
             }
             if (passphraseFile != null && (format != BackupFormat.QUORLITE || "-".equals(file))) {
                 throw new Refusal(
-                        ExitCode.USAGE, "--passphrase-file cannot be used with --format etcd or --file -: only a backup file in" + " the quorlite format can be encrypted");
+                        ExitCode.USAGE,
+                        "--passphrase-file cannot be used with --format etcd or --file -: only a backup file in"
+                                + " the quorlite format can be encrypted");
             }
             Passphrase passphrase = passphraseFile == null ? null : passphrase(passphraseFile);
             AdminClient node = Connection.open(this);
@@ -160,7 +169,9 @@ final class BackupCommand extends GroupCommand {
 
         private void toStandardOutput(AdminClient node) {
             if (Terminal.isInteractive()) {
-                throw new Refusal(ExitCode.USAGE, "Cannot write a binary backup to a terminal. Redirect standard output with | or >.");
+                throw new Refusal(
+                        ExitCode.USAGE,
+                        "Cannot write a binary backup to a terminal. Redirect standard output with | or >.");
             }
             ProgressLines progress = new ProgressLines(global.output, err());
             long bytes = download(node, new FileOutputStream(FileDescriptor.out), progress);
@@ -226,10 +237,7 @@ final class BackupCommand extends GroupCommand {
         }
     }
 
-    @Command(
-            name = "verify",
-            description =
-                    "Verifies the checksum and every record of a backup or an etcd snapshot.")
+    @Command(name = "verify", description = "Verifies the checksum and every record of a backup or an etcd snapshot.")
     static final class Verify extends AgentCommand {
         @Parameters(paramLabel = "FILE", description = "The backup file.")
         @SuppressWarnings("NullAway.Init") // picocli sets it
@@ -260,13 +268,14 @@ final class BackupCommand extends GroupCommand {
 
     @Command(
             name = "list",
-            description = "Lists the backups in a directory and detects truncated files. Use 'verify' for a full check.")
+            description =
+                    "Lists the backups in a directory and detects truncated files. Use 'verify' for a full check.")
     static final class Listing extends AgentCommand {
         @Parameters(
                 paramLabel = "DIR",
                 arity = "0..1",
-                description =
-                        "The directory (default: the current directory and the local node's directory for" + " scheduled backups).")
+                description = "The directory (default: the current directory and the local node's directory for"
+                        + " scheduled backups).")
         @Nullable Path directory;
 
         @Override
@@ -351,7 +360,8 @@ final class BackupCommand extends GroupCommand {
 
     static void requireFile(Path file) {
         if (!Files.isRegularFile(file)) {
-            throw new Refusal(ExitCode.USAGE, "NO_FILE", "File " + file + " does not exist or is not a regular file.", "");
+            throw new Refusal(
+                    ExitCode.USAGE, "NO_FILE", "File " + file + " does not exist or is not a regular file.", "");
         }
     }
 
@@ -379,7 +389,9 @@ final class BackupCommand extends GroupCommand {
         if (backup.isFromEtcd()) {
             return describeForEtcd(backup.revision());
         }
-        return "revision " + backup.revision() + " of cluster " + StatusTable.shortId(hex(backup.clusterId())) + ", created on " + backup.member() + " at " + created(backup) + " UTC" + databases(", with ", backup.databases()) + databases(", WITHOUT ", backup.leftOut());
+        return "revision " + backup.revision() + " of cluster " + StatusTable.shortId(hex(backup.clusterId()))
+                + ", created on " + backup.member() + " at " + created(backup) + " UTC"
+                + databases(", with ", backup.databases()) + databases(", WITHOUT ", backup.leftOut());
     }
 
     /** Lists the databases by name, or gives their number if there are many. */

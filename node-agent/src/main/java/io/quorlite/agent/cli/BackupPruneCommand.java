@@ -31,7 +31,8 @@ import picocli.CommandLine.Parameters;
         name = "prune",
         description = {
             "Deletes old scheduled backups and keeps the newest ones.",
-            "Every backup that is kept is verified first. A corrupt backup does not count towards" + " --keep and is not deleted. Other files are not touched."
+            "Every backup that is kept is verified first. A corrupt backup does not count towards"
+                    + " --keep and is not deleted. Other files are not touched."
         })
 final class BackupPruneCommand extends AgentCommand {
     @Parameters(
@@ -43,7 +44,9 @@ final class BackupPruneCommand extends AgentCommand {
     @Option(names = "--keep", required = true, paramLabel = "N", description = "The number of backups to keep.")
     int keep;
 
-    @Option(names = "--all", description = "Also prune manual backups. --keep applies to each cluster's backups separately.")
+    @Option(
+            names = "--all",
+            description = "Also prune manual backups. --keep applies to each cluster's backups separately.")
     boolean all;
 
     @Option(names = "--dry-run", description = "List the backups that would be deleted, and delete nothing.")

@@ -22,8 +22,10 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "schedule",
         description = {
-            "Shows the backup schedule, the latest scheduled backup and any failure. With arguments," + " changes the schedule for all nodes.",
-            "One node, preferably a follower, creates the backups for the whole cluster. It stores" + " them in its own backup.directory."
+            "Shows the backup schedule, the latest scheduled backup and any failure. With arguments,"
+                    + " changes the schedule for all nodes.",
+            "One node, preferably a follower, creates the backups for the whole cluster. It stores"
+                    + " them in its own backup.directory."
         })
 final class BackupScheduleCommand extends AgentCommand {
     private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -81,7 +83,11 @@ final class BackupScheduleCommand extends AgentCommand {
 
     private void show(Schedule schedule) {
         BackupStatus status = schedule.status();
-        line("every", schedule.on() ? interval(schedule) : "scheduled backups are off; to enable them: node-agent backup schedule on");
+        line(
+                "every",
+                schedule.on()
+                        ? interval(schedule)
+                        : "scheduled backups are off; to enable them: node-agent backup schedule on");
         line("last", last(status));
         if (status.file() != null) {
             line("", status.file() + " on " + status.node());
@@ -91,7 +97,9 @@ final class BackupScheduleCommand extends AgentCommand {
         }
         if (status.failure() != null) {
             line("failed", status.failure());
-            line("", "to use another directory, run on the node that failed: node-agent config set backup.directory=DIR");
+            line(
+                    "",
+                    "to use another directory, run on the node that failed: node-agent config set backup.directory=DIR");
         }
         if (schedule.on() && !schedule.hereOn()) {
             line("here", "this node creates no scheduled backups: its backup.schedule is off");
@@ -103,7 +111,8 @@ final class BackupScheduleCommand extends AgentCommand {
     }
 
     private static String interval(Schedule schedule) {
-        return Durations.words(Duration.ofSeconds(schedule.every())) + ", keeping " + (schedule.keep() == 1 ? "the newest backup" : "the newest " + schedule.keep() + " backups");
+        return Durations.words(Duration.ofSeconds(schedule.every())) + ", keeping "
+                + (schedule.keep() == 1 ? "the newest backup" : "the newest " + schedule.keep() + " backups");
     }
 
     private static String last(BackupStatus status) {
@@ -115,6 +124,8 @@ final class BackupScheduleCommand extends AgentCommand {
     private static String next(BackupStatus status) {
         Duration left =
                 status.next() == null ? Duration.ZERO : Duration.between(Instant.now(), Instant.parse(status.next()));
-        return left.toSeconds() > 0 && status.failure() == null ? "in " + Durations.words(left) : "within a few minutes";
+        return left.toSeconds() > 0 && status.failure() == null
+                ? "in " + Durations.words(left)
+                : "within a few minutes";
     }
 }

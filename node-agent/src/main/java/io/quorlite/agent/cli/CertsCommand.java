@@ -22,7 +22,8 @@ import picocli.CommandLine.Parameters;
  */
 @Command(
         name = "certs",
-        description = "Shows, renews and revokes certificates. Certificates are renewed automatically before" + " they expire.",
+        description = "Shows, renews and revokes certificates. Certificates are renewed automatically before"
+                + " they expire.",
         subcommands = {
             CertsCommand.Status.class,
             CertsCommand.Renew.class,
@@ -44,7 +45,8 @@ final class CertsCommand extends GroupCommand {
             }
             Instant now = Instant.now();
             status.authorities()
-                    .forEach(authority -> out().println("CA " + authority.pin() + "\n   " + authority.subject() + "  expires in " + left(authority.notAfter(), now)));
+                    .forEach(authority -> out().println("CA " + authority.pin() + "\n   " + authority.subject()
+                            + "  expires in " + left(authority.notAfter(), now)));
             TextTable table = new TextTable("NAME", "ROLE", "STORED ON", "SERIAL", "EXPIRES IN", "STATE");
             for (CertificateStatus one : status.certificates()) {
                 table.row(
@@ -93,13 +95,16 @@ final class CertsCommand extends GroupCommand {
                                 ? ""
                                 : ".\nUpdate and restart them by " + rotation.keepOldUntil()
                                         + "; their old files work until then");
-        return "CA " + SpkiPin.parse(rotation.from()).brief() + " is being replaced by " + SpkiPin.parse(rotation.to()).brief() + (rotation.undone() ? " (rollback)" : "") + ".\n" + step + (rotation.waitingFor().isEmpty() ? "" : ".\nWaiting for " + String.join(", ", rotation.waitingFor())) + clients + ".\nUndo: node-agent certs rotate-ca --undo";
+        return "CA " + SpkiPin.parse(rotation.from()).brief() + " is being replaced by "
+                + SpkiPin.parse(rotation.to()).brief() + (rotation.undone() ? " (rollback)" : "") + ".\n" + step
+                + (rotation.waitingFor().isEmpty() ? "" : ".\nWaiting for " + String.join(", ", rotation.waitingFor()))
+                + clients + ".\nUndo: node-agent certs rotate-ca --undo";
     }
 
     @Command(
             name = "rotate-ca",
-            description =
-                    "Rotates the cluster's CA without downtime: all nodes trust both CAs, then get new" + " certificates, and then drop the old CA.")
+            description = "Rotates the cluster's CA without downtime: all nodes trust both CAs, then get new"
+                    + " certificates, and then drop the old CA.")
     static final class RotateCa extends AgentCommand {
         @Option(names = "--undo", description = "Roll back to the previous CA.")
         boolean undo;
@@ -135,9 +140,13 @@ final class CertsCommand extends GroupCommand {
 
     @Command(
             name = "revoke",
-            description = "Revokes the certificates of a node, client or admin. Open connections that use them are" + " closed within seconds.")
+            description = "Revokes the certificates of a node, client or admin. Open connections that use them are"
+                    + " closed within seconds.")
     static final class Revoke extends AgentCommand {
-        @Parameters(index = "0", paramLabel = "NAME", description = "The name or ID of a node, or the name of a client or admin.")
+        @Parameters(
+                index = "0",
+                paramLabel = "NAME",
+                description = "The name or ID of a node, or the name of a client or admin.")
         String name = "";
 
         @Option(names = "--force", description = "Proceed even if the cluster may lose quorum.")
@@ -163,9 +172,11 @@ final class CertsCommand extends GroupCommand {
             if (global.output.isMachine()) {
                 Output.reply(out(), global.output, "CertificateRevocation", reply);
             } else if (global.output != OutputForm.QUIET) {
-                out().println("revoked the certificates of " + name + "; its connections will be closed within seconds");
+                out().println("revoked the certificates of " + name
+                        + "; its connections will be closed within seconds");
                 if (Json.read(reply, Revoked.class).member()) {
-                    out().println("The node is still a cluster member. To remove it: node-agent remove-node " + name + global.forThisNode());
+                    out().println("The node is still a cluster member. To remove it: node-agent remove-node " + name
+                            + global.forThisNode());
                 }
             }
             return ExitCode.OK;

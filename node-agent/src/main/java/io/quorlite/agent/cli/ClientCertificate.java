@@ -78,7 +78,8 @@ final class ClientCertificate {
         if (!file.toFile().exists()) {
             throw new Refusal(
                     ExitCode.IDENTITY,
-                    "an https endpoint requires TLS certificates, but " + file + " does not exist; specify the file with " + option);
+                    "an https endpoint requires TLS certificates, but " + file
+                            + " does not exist; specify the file with " + option);
         }
         return TextFile.read(file);
     }

@@ -59,7 +59,9 @@ record ClusterDatabase(java.sql.Connection connection) implements Database {
                     ExitCode.USAGE,
                     "NO_DATABASE",
                     "Database " + name + " does not exist.",
-                    (names.isEmpty() ? "" : "Existing databases: " + String.join(", ", names) + "\n") + "To create it: node-agent sql --create " + SqlCommand.opening(command, name) + command.global.forThisNode());
+                    (names.isEmpty() ? "" : "Existing databases: " + String.join(", ", names) + "\n")
+                            + "To create it: node-agent sql --create " + SqlCommand.opening(command, name)
+                            + command.global.forThisNode());
         }
     }
 

@@ -103,15 +103,21 @@ final class ClusterRestore {
             throw new Refusal(
                     ExitCode.REFUSED_UNSAFE,
                     "NODE_SILENT",
-                    "Refused: no response from " + String.join(", ", plan.silent()) + ". The node is down, or its version does not support restoring a running cluster.",
-                    "Start or upgrade the node. If it is only stopped, add --without-unreachable: it then" + " loads the restored data when it starts.");
+                    "Refused: no response from " + String.join(", ", plan.silent())
+                            + ". The node is down, or its version does not support restoring a running cluster.",
+                    "Start or upgrade the node. If it is only stopped, add --without-unreachable: it then"
+                            + " loads the restored data when it starts.");
         }
     }
 
     private void foretell(RestorePlan plan, VerifiedFile backup, List<String> changes) throws IOException {
         boolean countable = !EtcdSnapshot.isOne(file);
         long keys = countable ? BackupFile.keys(file) : 0;
-        progress.say("Would replace the " + keys(plan.currentKeys()) + " of the running cluster, at revision " + plan.currentRevision() + ", with " + (countable ? "the " + keys : "those") + " in the backup (" + Sizes.words(backup.bytes()) + "), on all nodes. Writes after revision " + backup.revision() + " would be lost. Revisions would continue at about " + plan.revision() + ", and older revisions would count as compacted.");
+        progress.say("Would replace the " + keys(plan.currentKeys()) + " of the running cluster, at revision "
+                + plan.currentRevision() + ", with " + (countable ? "the " + keys : "those") + " in the backup ("
+                + Sizes.words(backup.bytes()) + "), on all nodes. Writes after revision " + backup.revision()
+                + " would be lost. Revisions would continue at about " + plan.revision()
+                + ", and older revisions would count as compacted.");
         changes.forEach(progress::say);
         progress.say("Nothing was changed.");
         Map<String, Object> result = result(true, plan.revision(), plan, backup, changes);
@@ -124,7 +130,8 @@ final class ClusterRestore {
 
     private void report(long revision, RestorePlan plan, VerifiedFile backup, List<String> changes) {
         progress.say("The cluster continues at revision " + revision + ".");
-        progress.say("Each node saved the previous data as a backup in its data directory: db/before-" + revision + ".db. To undo this restore, restore that file. The last three such backups are kept.");
+        progress.say("Each node saved the previous data as a backup in its data directory: db/before-" + revision
+                + ".db. To undo this restore, restore that file. The last three such backups are kept.");
         progress.result("Restoration", result(false, revision, plan, backup, changes));
         if (command.global.output == OutputForm.QUIET) {
             command.out().println(revision);
@@ -182,7 +189,8 @@ final class ClusterRestore {
                 underWay("distribute", "distributing the backup to the nodes", all.sentBytes(), all.bytes());
             }
         } catch (Refusal e) {
-            progress.underWay("load", "the nodes are loading the backup", 0, 0); // the node may not respond while it loads
+            progress.underWay(
+                    "load", "the nodes are loading the backup", 0, 0); // the node may not respond while it loads
         }
     }
 

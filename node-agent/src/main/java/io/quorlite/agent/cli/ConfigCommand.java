@@ -97,7 +97,10 @@ final class ConfigCommand extends GroupCommand {
         }
     }
 
-    @Command(name = "default", description = "Prints the default settings with their descriptions, as a template for a configuration file.")
+    @Command(
+            name = "default",
+            description =
+                    "Prints the default settings with their descriptions, as a template for a configuration file.")
     static final class Default extends AgentCommand {
         @Override
         ExitCode execute() {

@@ -21,7 +21,9 @@ final class ConfigOptions {
             description = "The configuration file (default: config.yaml in the data directory).")
     @Nullable Path config;
 
-    @Option(names = "--name", description = "This node's name, fixed by init or join (default: the host name; 'default' for run).")
+    @Option(
+            names = "--name",
+            description = "This node's name, fixed by init or join (default: the host name; 'default' for run).")
     @Nullable String name;
 
     @Option(
@@ -33,41 +35,52 @@ final class ConfigOptions {
     @Option(
             names = "--listen-client",
             paramLabel = "HOST:PORT",
-            description = "The listen addresses of the etcd v3 API, separated by commas (default: port 2379;" + " 127.0.0.1:2379 for run).")
+            description = "The listen addresses of the etcd v3 API, separated by commas (default: port 2379;"
+                    + " 127.0.0.1:2379 for run).")
     @Nullable String listenClient;
 
     @Option(
             names = "--listen-peer",
             paramLabel = "HOST:PORT",
-            description = "The listen address for Raft traffic (default: port 2380, or this node's address in" + " --initial-cluster).")
+            description = "The listen address for Raft traffic (default: port 2380, or this node's address in"
+                    + " --initial-cluster).")
     @Nullable String listenPeer;
 
     @Option(
             names = "--listen-admin",
             paramLabel = "HOST:PORT",
-            description = "The listen address of the admin API, which uses TLS (default: port 2382 of this node's address).")
+            description =
+                    "The listen address of the admin API, which uses TLS (default: port 2382 of this node's address).")
     @Nullable String listenAdmin;
 
     @Option(
             names = "--cors",
             paramLabel = "ORIGIN",
-            description = "The CORS origins that may use the etcd API, such as https://ui.example.org, or * for all" + " (default: none).")
+            description = "The CORS origins that may use the etcd API, such as https://ui.example.org, or * for all"
+                    + " (default: none).")
     @Nullable String cors;
 
     @Option(names = "--voters", paramLabel = "N", description = "The target number of voters: 3, 5 or 7 (default: 3).")
     @Nullable String voters;
 
-    @Option(names = "--standbys", paramLabel = "N", description = "The target number of standbys, which can be promoted to replace a voter: 0 to 6 (default: 3).")
+    @Option(
+            names = "--standbys",
+            paramLabel = "N",
+            description =
+                    "The target number of standbys, which can be promoted to replace a voter: 0 to 6 (default: 3).")
     @Nullable String standbys;
 
-    @Option(names = "--failure-domain", paramLabel = "NAME", description = "This node's failure domain, such as a rack or site.")
+    @Option(
+            names = "--failure-domain",
+            paramLabel = "NAME",
+            description = "This node's failure domain, such as a rack or site.")
     @Nullable String failureDomain;
 
     @Option(
             names = "--election-timeout",
             paramLabel = "MILLIS",
-            description =
-                    "The Raft election timeout; an unresponsive leader is replaced after four to eight times" + " this value (default: 500ms).")
+            description = "The Raft election timeout; an unresponsive leader is replaced after four to eight times"
+                    + " this value (default: 500ms).")
     @Nullable String electionTimeout;
 
     @Option(
@@ -79,7 +92,8 @@ final class ConfigOptions {
     @Option(
             names = "--quota",
             paramLabel = "SIZE",
-            description = "The storage quota for keys and their history, above which writes are rejected (default: 8GiB).")
+            description =
+                    "The storage quota for keys and their history, above which writes are rejected (default: 8GiB).")
     @Nullable String quota;
 
     @Option(
@@ -115,23 +129,28 @@ final class ConfigOptions {
     @Option(
             names = "--auto-compaction-mode",
             paramLabel = "MODE",
-            description = "The unit of the compaction retention: periodic for time, revision for revisions" + " (default: periodic).")
+            description = "The unit of the compaction retention: periodic for time, revision for revisions"
+                    + " (default: periodic).")
     @Nullable String compactionMode;
 
     @Option(
             names = "--auto-compaction-retention",
             paramLabel = "N",
-            description =
-                    "The history that automatic compaction keeps, such as 8h or 10000 revisions; 0 disables" + " it, which suits Kubernetes because its API server compacts (default: 0).")
+            description = "The history that automatic compaction keeps, such as 8h or 10000 revisions; 0 disables"
+                    + " it, which suits Kubernetes because its API server compacts (default: 0).")
     @Nullable String compactionRetention;
 
     @Option(
             names = "--auth-token",
             paramLabel = "KIND",
-            description = "The type of authentication token: simple, or jwt,sign-method=RS256,priv-key=FILE; use" + " the same value on all nodes (default: simple).")
+            description = "The type of authentication token: simple, or jwt,sign-method=RS256,priv-key=FILE; use"
+                    + " the same value on all nodes (default: simple).")
     @Nullable String authToken;
 
-    @Option(names = "--log-level", paramLabel = "LEVEL", description = "The log level: error, warn, info, debug or trace (default: info).")
+    @Option(
+            names = "--log-level",
+            paramLabel = "LEVEL",
+            description = "The log level: error, warn, info, debug or trace (default: info).")
     @Nullable String logLevel;
 
     @Option(

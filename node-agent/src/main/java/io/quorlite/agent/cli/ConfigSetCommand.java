@@ -29,7 +29,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "set",
         description = {
-            "Changes settings, and saves them in config.d/90-set.yaml next to the configuration file." + " A running node applies log.level, log.format, storage.*, compaction.* and backup.*" + " immediately. Other settings need a restart.",
+            "Changes settings, and saves them in config.d/90-set.yaml next to the configuration file."
+                    + " A running node applies log.level, log.format, storage.*, compaction.* and backup.*"
+                    + " immediately. Other settings need a restart.",
             "After you edit a configuration file by hand, reload it with kill -HUP or systemctl reload."
         })
 final class ConfigSetCommand extends AgentCommand {
@@ -44,7 +46,10 @@ final class ConfigSetCommand extends AgentCommand {
     @Mixin
     final ConfigFile options = new ConfigFile();
 
-    @Parameters(arity = "1..*", paramLabel = "KEY=VALUE", description = "The settings to change, such as log.level=debug. 'config default' lists all keys.")
+    @Parameters(
+            arity = "1..*",
+            paramLabel = "KEY=VALUE",
+            description = "The settings to change, such as log.level=debug. 'config default' lists all keys.")
     List<String> assignments = new ArrayList<>();
 
     /** The node's response to a configuration reload. */
@@ -80,7 +85,8 @@ final class ConfigSetCommand extends AgentCommand {
             if (RECORDED.contains(key)) {
                 throw new Refusal(
                         ExitCode.USAGE,
-                        key.path() + " is a cluster-wide setting that the first node stores at init; config set cannot change it");
+                        key.path()
+                                + " is a cluster-wide setting that the first node stores at init; config set cannot change it");
             }
             wanted.put(key, assignment.substring(equals + 1).strip());
         }
@@ -103,7 +109,9 @@ final class ConfigSetCommand extends AgentCommand {
                     .findFirst()
                     .orElse(null);
             if (change == null) {
-                states.put(key, "unchanged: the node already has this value, or an option or environment variable overrides it");
+                states.put(
+                        key,
+                        "unchanged: the node already has this value, or an option or environment variable overrides it");
             } else if (change.state() == State.APPLIED) {
                 states.put(key, "applied");
             } else {

@@ -30,7 +30,11 @@ final class Confirmation {
         }
         Console console = System.console();
         if (console == null) {
-            throw new Refusal(ExitCode.USAGE, "NOT_CONFIRMED", question + " Cannot ask for confirmation without a terminal; add --yes to confirm.", "");
+            throw new Refusal(
+                    ExitCode.USAGE,
+                    "NOT_CONFIRMED",
+                    question + " Cannot ask for confirmation without a terminal; add --yes to confirm.",
+                    "");
         }
         String answer = console.readLine("%s [y/N] ", question);
         if (answer == null || !answer.strip().toLowerCase(Locale.ROOT).startsWith("y")) {

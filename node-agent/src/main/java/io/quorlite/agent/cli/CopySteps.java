@@ -66,7 +66,9 @@ final class CopySteps {
             throw new Refusal(
                     ExitCode.REFUSED_UNSAFE,
                     "TOO_LARGE",
-                    "Refused: " + target.name() + " limits a key with its value to 1.5 MiB. Found " + count(contents.tooLarge().count(), "larger key") + ": " + contents.tooLarge() + ". Nothing was changed.",
+                    "Refused: " + target.name() + " limits a key with its value to 1.5 MiB. Found "
+                            + count(contents.tooLarge().count(), "larger key") + ": " + contents.tooLarge()
+                            + ". Nothing was changed.",
                     "Shrink or delete these keys in the source, or exclude them with --prefix.");
         }
         if (contents.keys() == 0) {
@@ -121,21 +123,27 @@ final class CopySteps {
             throw new Refusal(
                     ExitCode.CORRUPTION,
                     "DIFFERENT",
-                    "Found " + count(comparison.wrong().count(), "mismatched key") + " between " + target.name() + " and " + source.name() + ": " + comparison.wrong() + ". Is another client already writing to the target?",
+                    "Found " + count(comparison.wrong().count(), "mismatched key") + " between " + target.name()
+                            + " and " + source.name() + ": " + comparison.wrong()
+                            + ". Is another client already writing to the target?",
                     AGAIN);
         }
         if (!comparison.changed().isEmpty()) {
             throw new Refusal(
                     ExitCode.CORRUPTION,
                     "SOURCE_CHANGED",
-                    count(comparison.changed().count(), "key") + " changed in " + source.name() + " after being copied: " + comparison.changed() + ".",
+                    count(comparison.changed().count(), "key") + " changed in " + source.name()
+                            + " after being copied: " + comparison.changed() + ".",
                     "Stop the clients that write to the source, such as the API servers. " + AGAIN);
         }
         keepReceipt();
         finish();
         lines.done(
                 "compared",
-                count(comparison.keys(), "key") + " identical, including values and leases" + (comparison.expired() == 0 ? "" : "; " + number(comparison.expired()) + " expired during the copy"));
+                count(comparison.keys(), "key") + " identical, including values and leases"
+                        + (comparison.expired() == 0
+                                ? ""
+                                : "; " + number(comparison.expired()) + " expired during the copy"));
         return comparison;
     }
 
@@ -170,7 +178,8 @@ final class CopySteps {
             throw new Refusal(
                     e.exitCode(),
                     e.code(),
-                    "All keys were copied and verified, but the marker key of the unfinished copy may not" + " have been deleted from the target: " + e.getMessage(),
+                    "All keys were copied and verified, but the marker key of the unfinished copy may not"
+                            + " have been deleted from the target: " + e.getMessage(),
                     "Run the same command again.");
         }
     }
@@ -199,7 +208,8 @@ final class CopySteps {
     long warnOfRevisions(Comparison comparison, String remedy) {
         long behind = comparison.revision() - targetRevision;
         if (behind > 0) {
-            lines.say("The source is at revision " + comparison.revision() + ", but the target is only at revision " + targetRevision + ". Restart all clients, otherwise their watches will miss changes. " + remedy);
+            lines.say("The source is at revision " + comparison.revision() + ", but the target is only at revision "
+                    + targetRevision + ". Restart all clients, otherwise their watches will miss changes. " + remedy);
         }
         return behind;
     }

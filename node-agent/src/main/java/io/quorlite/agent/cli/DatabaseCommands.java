@@ -82,7 +82,9 @@ final class DatabaseCommands {
     @Command(
             name = "import",
             description = {
-                "Imports a SQLite file into a replicated database, and compares the two table by table." + " The file is only read and may be in use, but changes made during the import are not" + " copied."
+                "Imports a SQLite file into a replicated database, and compares the two table by table."
+                        + " The file is only read and may be in use, but changes made during the import are not"
+                        + " copied."
             })
     static final class Import extends AgentCommand {
         @Parameters(index = "0", paramLabel = "FILE", description = "The SQLite file.")
@@ -129,7 +131,9 @@ final class DatabaseCommands {
                     why.exitCode(),
                     why.code(),
                     String.valueOf(why.getMessage()),
-                    (why.hint().isEmpty() ? "" : why.hint() + "\n") + "The partly imported database was kept. To delete it:  node-agent sql drop " + name + global.forThisNode());
+                    (why.hint().isEmpty() ? "" : why.hint() + "\n")
+                            + "The partly imported database was kept. To delete it:  node-agent sql drop " + name
+                            + global.forThisNode());
         }
 
         private static String words(Map<String, Long> tables) {
@@ -156,22 +160,24 @@ final class DatabaseCommands {
         }
     }
 
-    @Command(
-            name = "export",
-            description = "Exports a consistent snapshot of a database as an ordinary SQLite file.")
+    @Command(name = "export", description = "Exports a consistent snapshot of a database as an ordinary SQLite file.")
     static final class Export extends AgentCommand {
         private static final int BUFFER_BYTES = 64 << 10;
 
         @Parameters(index = "0", paramLabel = "DATABASE")
         String name = "";
 
-        @Parameters(index = "1", paramLabel = "FILE", description = "The file to create, or a directory in which to create it.")
+        @Parameters(
+                index = "1",
+                paramLabel = "FILE",
+                description = "The file to create, or a directory in which to create it.")
         @SuppressWarnings("NullAway.Init") // picocli sets it
         Path file;
 
         @Option(
                 names = "--stale",
-                description = "Export this node's local replica, even if the node has no quorum or the replica is incomplete.")
+                description =
+                        "Export this node's local replica, even if the node has no quorum or the replica is incomplete.")
         boolean stale;
 
         @Override
@@ -206,7 +212,8 @@ final class DatabaseCommands {
                 for (long received = 0; received < length; ) {
                     int read = body.read(buffer, 0, (int) Math.min(buffer.length, length - received));
                     if (read < 0) {
-                        throw new EOFException("the database download ended prematurely after " + Sizes.words(received));
+                        throw new EOFException(
+                                "the database download ended prematurely after " + Sizes.words(received));
                     }
                     out.write(buffer, 0, read);
                     received += read;

@@ -27,8 +27,10 @@ import picocli.CommandLine.Option;
 @Command(
         name = "defrag",
         description = {
-            "Returns unused database space to the file system, for example after large deletions and" + " 'node-agent compact'. Reads, writes and watches continue.",
-            "The command can be interrupted at any time, and resumes when it is run again. --timeout" + " applies to each node (default: 60s)."
+            "Returns unused database space to the file system, for example after large deletions and"
+                    + " 'node-agent compact'. Reads, writes and watches continue.",
+            "The command can be interrupted at any time, and resumes when it is run again. --timeout"
+                    + " applies to each node (default: 60s)."
         })
 final class DefragCommand extends AgentCommand {
     private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -70,7 +72,8 @@ final class DefragCommand extends AgentCommand {
         progress.result("Defragmentation", Map.of("complete", complete, "members", members));
         if (!complete) {
             progress.say(NodeNamed.in(
-                    "Defragmentation is incomplete. Run the command again to resume. To see which nodes are" + " down: node-agent status",
+                    "Defragmentation is incomplete. Run the command again to resume. To see which nodes are"
+                            + " down: node-agent status",
                     global,
                     false));
         }
@@ -97,7 +100,8 @@ final class DefragCommand extends AgentCommand {
             MemberStatus member = next.get();
             seen.add(member.id());
             if (member.state().equals("down")) {
-                done.add(told(new Member(member.name(), null, null, false, "skipped because the node is down"), progress));
+                done.add(told(
+                        new Member(member.name(), null, null, false, "skipped because the node is down"), progress));
                 continue;
             }
             try {
@@ -123,8 +127,7 @@ final class DefragCommand extends AgentCommand {
 
     private static void pause(Duration between, ProgressLines progress) throws InterruptedException {
         for (long left = between.toSeconds(); left > 0; left--) {
-            progress.underWay(
-                    "pause", "next node in " + left + " s", between.toSeconds() - left, between.toSeconds());
+            progress.underWay("pause", "next node in " + left + " s", between.toSeconds() - left, between.toSeconds());
             TimeUnit.SECONDS.sleep(1);
         }
         progress.endLine();
@@ -148,7 +151,11 @@ final class DefragCommand extends AgentCommand {
                 return told(new Member(given.member(), before, given.bytesAfter(), given.complete(), error), progress);
             }
             String sizes = Sizes.words(before) + ", now " + Sizes.words(given.bytesAfter());
-            progress.underWay(given.member(), "defragmenting " + given.member() + ": was " + sizes, before - given.bytesAfter(), before);
+            progress.underWay(
+                    given.member(),
+                    "defragmenting " + given.member() + ": was " + sizes,
+                    before - given.bytesAfter(),
+                    before);
         }
     }
 

@@ -27,8 +27,8 @@ import picocli.CommandLine.Option;
 /** {@code demo}: runs a temporary three-node cluster under write load, whose leader the user can kill. */
 @Command(
         name = "demo",
-        description =
-                "Runs a temporary three-node cluster on this machine under write load, and lets you kill" + " the leader with a key press. All its processes and files are removed on exit.")
+        description = "Runs a temporary three-node cluster on this machine under write load, and lets you kill"
+                + " the leader with a key press. All its processes and files are removed on exit.")
 final class DemoCommand extends AgentCommand {
     private static final char KILL = 'k';
     private static final char BRING_BACK = 'b';
@@ -38,8 +38,8 @@ final class DemoCommand extends AgentCommand {
     @Option(
             names = "--for",
             paramLabel = "TIME",
-            description =
-                    "Run automatically for this duration, such as 30s. The leader is killed after one third" + " of the time and restarted after two thirds.")
+            description = "Run automatically for this duration, such as 30s. The leader is killed after one third"
+                    + " of the time and restarted after two thirds.")
     @Nullable String time;
 
     private record Cue(long atNanos, char key) {}
@@ -64,7 +64,8 @@ final class DemoCommand extends AgentCommand {
                     SteadyWrites writes = SteadyWrites.begin(cluster.nodes())) {
                 progress.done("see them", "status page", page.address());
                 progress.done(
-                        "ask them", "read the keys",
+                        "ask them",
+                        "read the keys",
                         "etcdctl --endpoints=" + endpoints(cluster) + " get --prefix " + SteadyWrites.prefix());
                 new Play(cluster, writes, progress).run(limit);
             }
@@ -176,7 +177,9 @@ final class DemoCommand extends AgentCommand {
         private void killLeader() throws InterruptedException {
             Optional<DemoNode> down = down();
             if (down.isPresent()) {
-                progress.say("  " + down.get().name() + " is already down, and a quorum needs two of the three nodes: press b to bring it back first");
+                progress.say(
+                        "  " + down.get().name()
+                                + " is already down, and a quorum needs two of the three nodes: press b to bring it back first");
                 return;
             }
             DemoNode leader = cluster.awaitLeader();
@@ -202,7 +205,8 @@ final class DemoCommand extends AgentCommand {
                 }
             }
             throw new Refusal(
-                    ExitCode.TIMEOUT, "The demo cluster did not recover within " + WAIT_SECONDS + " s. This machine may be overloaded.");
+                    ExitCode.TIMEOUT,
+                    "The demo cluster did not recover within " + WAIT_SECONDS + " s. This machine may be overloaded.");
         }
 
         private void bringBack() throws InterruptedException {

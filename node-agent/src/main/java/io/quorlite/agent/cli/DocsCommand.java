@@ -16,7 +16,8 @@ import picocli.CommandLine.Model.OptionSpec;
 /** {@code docs}: generates a Markdown reference from the command definitions, so that two releases can be compared. */
 @Command(
         name = "docs",
-        description = "Prints a Markdown reference of all commands, options and settings of this version, for" + " searching or for comparison with another version.")
+        description = "Prints a Markdown reference of all commands, options and settings of this version, for"
+                + " searching or for comparison with another version.")
 final class DocsCommand extends AgentCommand {
     @Override
     ExitCode execute() {

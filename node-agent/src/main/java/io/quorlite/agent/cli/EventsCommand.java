@@ -28,20 +28,26 @@ final class EventsCommand extends GroupCommand {
     @Command(
             name = "clean",
             description = {
-                "Deletes all Kubernetes events, or only those that expire soon. Works even if the quota" + " is exceeded or the disk is full. Other keys, and events that change during the cleanup," + " are kept.",
-                "If interrupted, the command can be run again. The next compaction frees the space: API" + " servers request one every five minutes, and 'node-agent compact' runs one immediately."
+                "Deletes all Kubernetes events, or only those that expire soon. Works even if the quota"
+                        + " is exceeded or the disk is full. Other keys, and events that change during the cleanup,"
+                        + " are kept.",
+                "If interrupted, the command can be run again. The next compaction frees the space: API"
+                        + " servers request one every five minutes, and 'node-agent compact' runs one immediately."
             })
     static final class Clean extends AgentCommand {
         private static final Duration LIMIT = Duration.ofSeconds(120);
         private static final int KEYS_SHOWN_MAX = 5;
 
-        @Option(names = "--dry-run", description = "Show which events would be deleted, and delete nothing; -o json lists all of them.")
+        @Option(
+                names = "--dry-run",
+                description = "Show which events would be deleted, and delete nothing; -o json lists all of them.")
         boolean dryRun;
 
         @Option(
                 names = "--min-ttl-to-keep",
                 paramLabel = "TIME",
-                description = "Keep events with at least this remaining TTL, such as 5m, and delete those that expire" + " sooner (default: delete all events).")
+                description = "Keep events with at least this remaining TTL, such as 5m, and delete those that expire"
+                        + " sooner (default: delete all events).")
         @Nullable String minTtlToKeep;
 
         @Option(names = "--namespace", paramLabel = "NS", description = "Delete only the events of this namespace.")

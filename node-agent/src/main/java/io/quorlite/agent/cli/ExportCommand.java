@@ -20,8 +20,12 @@ import picocli.CommandLine.Option;
 @Command(
         name = "export",
         description = {
-            "Copies all keys of this cluster into an empty etcd, and verifies the copy. With" + " --prefix, copies only the keys with that prefix, and etcd must have no such keys. This" + " cluster is not changed. Lease TTLs restart.",
-            "An interrupted export resumes when it is run again. You can export while the API servers" + " still write to this cluster, then stop them and export again to copy the remaining" + " changes."
+            "Copies all keys of this cluster into an empty etcd, and verifies the copy. With"
+                    + " --prefix, copies only the keys with that prefix, and etcd must have no such keys. This"
+                    + " cluster is not changed. Lease TTLs restart.",
+            "An interrupted export resumes when it is run again. You can export while the API servers"
+                    + " still write to this cluster, then stop them and export again to copy the remaining"
+                    + " changes."
         })
 final class ExportCommand extends AgentCommand {
     @Option(
@@ -32,7 +36,10 @@ final class ExportCommand extends AgentCommand {
     @SuppressWarnings("NullAway.Init") // picocli sets it
     String to;
 
-    @Option(names = "--prefix", paramLabel = "KEY", description = "Copy only keys with this prefix, such as /registry/.")
+    @Option(
+            names = "--prefix",
+            paramLabel = "KEY",
+            description = "Copy only keys with this prefix, such as /registry/.")
     String prefix = "";
 
     @Option(names = "--dry-run", description = "Read all keys and report what would be copied; change nothing.")
@@ -83,7 +90,8 @@ final class ExportCommand extends AgentCommand {
             steps.report("Export", contents, comparison);
             var unused = steps.warnOfRevisions(
                     comparison,
-                    "Alternatively, first raise etcd's revision by restoring a snapshot of it: etcdutl" + " snapshot restore FILE --mark-compacted --bump-revision " + comparison.revision());
+                    "Alternatively, first raise etcd's revision by restoring a snapshot of it: etcdutl"
+                            + " snapshot restore FILE --mark-compacted --bump-revision " + comparison.revision());
             steps.say("Point kube-apiserver at:  --etcd-servers=" + to);
             return ExitCode.OK;
         }

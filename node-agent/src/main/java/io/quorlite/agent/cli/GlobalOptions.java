@@ -20,7 +20,10 @@ final class GlobalOptions {
                     "The node's admin API: unix:///path or https://host:2382 (default: the socket in --data-dir).")
     @Nullable String endpoint;
 
-    @Option(names = "--cacert", paramLabel = "FILE", description = "The cluster's CA certificate, for an https endpoint.")
+    @Option(
+            names = "--cacert",
+            paramLabel = "FILE",
+            description = "The cluster's CA certificate, for an https endpoint.")
     @Nullable Path caCertificate;
 
     @Option(names = "--cert", paramLabel = "FILE", description = "The client certificate, for an https endpoint.")

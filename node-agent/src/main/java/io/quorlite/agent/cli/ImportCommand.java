@@ -22,8 +22,12 @@ import picocli.CommandLine.Option;
 @Command(
         name = "import",
         description = {
-            "Copies all keys of another store into this cluster, which must be empty, and verifies" + " the copy. The source can be a running etcd, k8s-dqlite or kine, an etcd snapshot file," + " or kine's SQLite file (server/db/state.db in k3s). The source is not changed. Lease" + " TTLs restart.",
-            "An interrupted import resumes when it is run again. You can import while the API servers" + " still write to the source, then stop them and import again to copy the remaining" + " changes."
+            "Copies all keys of another store into this cluster, which must be empty, and verifies"
+                    + " the copy. The source can be a running etcd, k8s-dqlite or kine, an etcd snapshot file,"
+                    + " or kine's SQLite file (server/db/state.db in k3s). The source is not changed. Lease"
+                    + " TTLs restart.",
+            "An interrupted import resumes when it is run again. You can import while the API servers"
+                    + " still write to the source, then stop them and import again to copy the remaining" + " changes."
         })
 final class ImportCommand extends AgentCommand {
     @Option(
@@ -34,7 +38,10 @@ final class ImportCommand extends AgentCommand {
     @SuppressWarnings("NullAway.Init") // picocli sets it
     String from;
 
-    @Option(names = "--prefix", paramLabel = "KEY", description = "Copy only keys with this prefix, such as /registry/.")
+    @Option(
+            names = "--prefix",
+            paramLabel = "KEY",
+            description = "Copy only keys with this prefix, such as /registry/.")
     String prefix = "";
 
     @Option(names = "--dry-run", description = "Read the source and report what would be copied; change nothing.")
@@ -104,7 +111,8 @@ final class ImportCommand extends AgentCommand {
     }
 
     private void goOn(CopySteps steps, Comparison comparison) {
-        long behind = steps.warnOfRevisions(comparison, "Alternatively, first raise this cluster's revision above the source's:");
+        long behind = steps.warnOfRevisions(
+                comparison, "Alternatively, first raise this cluster's revision above the source's:");
         if (behind > 0) {
             long bump = behind + BackupFile.REVISIONS_SKIPPED;
             boolean clockSuffices = comparison.revision() < BackupFile.REVISIONS_SKIPPED;

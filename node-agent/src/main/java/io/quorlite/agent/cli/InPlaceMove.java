@@ -87,7 +87,8 @@ final class InPlaceMove {
                 || !List.of(OLD_OUT, NEW_IN).contains(journal.get(0))
                 || !FIXED.matcher(journal.get(1)).matches()
                 || !(journal.get(2).isEmpty() || FIXED.matcher(journal.get(2)).matches())) {
-            throw new IOException("cannot finish moving the data in " + root + ", because the journal file " + JOURNAL + " is corrupt; complete the move between its subdirectories by hand, then delete that file");
+            throw new IOException("cannot finish moving the data in " + root + ", because the journal file " + JOURNAL
+                    + " is corrupt; complete the move between its subdirectories by hand, then delete that file");
         }
         if (journal.get(0).equals(OLD_OUT)) {
             Path aside = root.resolve(journal.get(1));

@@ -30,7 +30,8 @@ import picocli.CommandLine.Option;
 /** {@code init}: creates and starts the first node of a new cluster. */
 @Command(
         name = "init",
-        description = "Creates a new cluster with this host as its first node, and starts the node. Existing" + " data from a plaintext 'run' is kept.")
+        description = "Creates a new cluster with this host as its first node, and starts the node. Existing"
+                + " data from a plaintext 'run' is kept.")
 final class InitCommand extends AgentCommand {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 

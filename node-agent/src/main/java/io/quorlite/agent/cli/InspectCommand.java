@@ -38,7 +38,9 @@ import picocli.CommandLine.Option;
 @Command(
         name = "inspect",
         description = {
-            "Writes a support bundle: versions, settings, status, metrics, a thread dump, the end of" + " the log, file names and sizes, and certificate dates. Also works if the node is not" + " running.",
+            "Writes a support bundle: versions, settings, status, metrics, a thread dump, the end of"
+                    + " the log, file names and sizes, and certificate dates. Also works if the node is not"
+                    + " running.",
             "The bundle contains node names, addresses and paths, but no keys, tokens or stored values."
         })
 final class InspectCommand extends AgentCommand {
@@ -66,8 +68,8 @@ final class InspectCommand extends AgentCommand {
     @Option(
             names = {"-f", "--file"},
             paramLabel = "FILE",
-            description =
-                    "The destination: a new file or a directory (default: a new timestamped file in the" + " current directory).")
+            description = "The destination: a new file or a directory (default: a new timestamped file in the"
+                    + " current directory).")
     Path file = Path.of("");
 
     @Override
@@ -105,7 +107,8 @@ final class InspectCommand extends AgentCommand {
         folder.requireAccess();
         if (!Files.isDirectory(folder.root())) {
             throw new Refusal(
-                    ExitCode.USAGE, "No node found in " + folder.root() + ". Specify its data directory with --data-dir DIR");
+                    ExitCode.USAGE,
+                    "No node found in " + folder.root() + ". Specify its data directory with --data-dir DIR");
         }
     }
 
@@ -197,7 +200,9 @@ final class InspectCommand extends AgentCommand {
             out().println(target);
         } else {
             new ProgressLines(this).done("written", target + "  (" + Sizes.words(Files.size(target)) + ")");
-            bundle.missing().values().stream().distinct().forEach(why -> out().println("The bundle is incomplete: " + why));
+            bundle.missing().values().stream()
+                    .distinct()
+                    .forEach(why -> out().println("The bundle is incomplete: " + why));
             out().println("The bundle contains node names, addresses and paths, but no keys, tokens or stored values.");
         }
     }

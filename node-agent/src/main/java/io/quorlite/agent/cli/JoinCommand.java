@@ -1,6 +1,5 @@
 package io.quorlite.agent.cli;
 
-import io.quorlite.agent.refusal.Suggestion;
 import io.quorlite.agent.config.DataFolder;
 import io.quorlite.agent.config.Durations;
 import io.quorlite.agent.config.TextFile;
@@ -15,6 +14,7 @@ import io.quorlite.agent.pki.NodeSecurity;
 import io.quorlite.agent.pki.PkiDirectory;
 import io.quorlite.agent.refusal.ExitCode;
 import io.quorlite.agent.refusal.Refusal;
+import io.quorlite.agent.refusal.Suggestion;
 import io.quorlite.agent.sysinfo.HostChecks;
 import io.quorlite.agent.token.JoinToken;
 import io.quorlite.replication.PeerAddress;
@@ -44,7 +44,8 @@ import picocli.CommandLine.Parameters;
  */
 @Command(
         name = "join",
-        description = "Joins this host to the cluster that issued the token, and waits until the new node" + " serves requests.")
+        description = "Joins this host to the cluster that issued the token, and waits until the new node"
+                + " serves requests.")
 final class JoinCommand extends AgentCommand {
     private static final Duration LIMIT = Duration.ofMinutes(5);
 
@@ -65,14 +66,16 @@ final class JoinCommand extends AgentCommand {
     @Option(
             names = "--token-file",
             paramLabel = "FILE",
-            description = "Read the token from a file, or from standard input with -, to keep it out of the shell history.")
+            description =
+                    "Read the token from a file, or from standard input with -, to keep it out of the shell history.")
     @Nullable String tokenFile;
 
     @Option(
             names = "--wait",
             defaultValue = "ready",
             paramLabel = "LEVEL",
-            description = "The state to wait for: ready (the node serves requests), joined (it has its role) or" + " none (it has started) (default: ${DEFAULT-VALUE}).")
+            description = "The state to wait for: ready (the node serves requests), joined (it has its role) or"
+                    + " none (it has started) (default: ${DEFAULT-VALUE}).")
     Wait wait = Wait.READY;
 
     @Option(names = "--dry-run", description = "Check the token, this host and its directory; change nothing.")
@@ -80,10 +83,14 @@ final class JoinCommand extends AgentCommand {
 
     @Option(
             names = "--reset",
-            description = "Move the existing contents of the data directory aside after the cluster has admitted this node.")
+            description =
+                    "Move the existing contents of the data directory aside after the cluster has admitted this node.")
     boolean reset;
 
-    @Option(names = "--no-start", hidden = true, description = "Request admission to the cluster, but do not start the node.")
+    @Option(
+            names = "--no-start",
+            hidden = true,
+            description = "Request admission to the cluster, but do not start the node.")
     boolean noStart;
 
     @Override
@@ -126,7 +133,8 @@ final class JoinCommand extends AgentCommand {
         if (replaces) {
             Path aside = OldData.replace(folder, made);
             progress.done("old data moved", "to " + aside);
-            progress.say("  to restore the old data: node-agent reset --force" + global.forThisNode() + ", then " + OldData.wayBack(folder, aside));
+            progress.say("  to restore the old data: node-agent reset --force" + global.forThisNode() + ", then "
+                    + OldData.wayBack(folder, aside));
         }
         if (noStart) {
             return ExitCode.OK;
@@ -134,7 +142,9 @@ final class JoinCommand extends AgentCommand {
         JoinedNode node = new JoinedNode(this, folder, progress, deadlineNanos);
         node.start();
         if (wait == Wait.NONE) {
-            progress.say(setup.name() + " has started and continues to join in the background; check the progress: node-agent status" + global.forThisNode());
+            progress.say(setup.name()
+                    + " has started and continues to join in the background; check the progress: node-agent status"
+                    + global.forThisNode());
             progress.result("JoinUnderWay", Map.of("type", "result", "name", setup.name()));
             return ExitCode.OK;
         }
@@ -153,7 +163,8 @@ final class JoinCommand extends AgentCommand {
         if (given.isEmpty()) {
             throw new Refusal(
                     ExitCode.USAGE,
-                    "join requires a token or --token-file. To create a token: " + Suggestion.on("a member", "add-node"));
+                    "join requires a token or --token-file. To create a token: "
+                            + Suggestion.on("a member", "add-node"));
         }
         return given;
     }

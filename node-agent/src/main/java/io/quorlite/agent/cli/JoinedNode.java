@@ -1,6 +1,5 @@
 package io.quorlite.agent.cli;
 
-import io.quorlite.agent.refusal.Suggestion;
 import io.quorlite.agent.admin.AdminClient;
 import io.quorlite.agent.admin.ClusterStatus;
 import io.quorlite.agent.admin.Endpoint;
@@ -12,6 +11,7 @@ import io.quorlite.agent.node.Background;
 import io.quorlite.agent.node.JoinTicket;
 import io.quorlite.agent.refusal.ExitCode;
 import io.quorlite.agent.refusal.Refusal;
+import io.quorlite.agent.refusal.Suggestion;
 import io.quorlite.raft.CopyProgress;
 import io.quorlite.replication.PeerAddress;
 import java.io.IOException;
@@ -93,7 +93,9 @@ final class JoinedNode {
     private void sayDetached() {
         progress.endLine();
         command.err()
-                .println("The node continues to join in the background. Check the progress: node-agent status --data-dir " + folder.root() + "; to wait for it again, repeat the join command");
+                .println(
+                        "The node continues to join in the background. Check the progress: node-agent status --data-dir "
+                                + folder.root() + "; to wait for it again, repeat the join command");
         command.err().flush();
     }
 
@@ -164,7 +166,9 @@ final class JoinedNode {
         long lag = self.lagEntries() == null ? 0 : self.lagEntries();
         progress.underWay(
                 "catch-up",
-                lag > 0 ? "catching up, " + lag + " log entries behind" : "caught up, waiting for the cluster to assign a role",
+                lag > 0
+                        ? "catching up, " + lag + " log entries behind"
+                        : "caught up, waiting for the cluster to assign a role",
                 0,
                 lag);
     }
@@ -232,8 +236,11 @@ final class JoinedNode {
             throw new Refusal(
                     ExitCode.TIMEOUT,
                     "OUTCOME_UNKNOWN",
-                    "The join did not complete (" + why + "), and the request to roll it back failed. The cluster rolls it back automatically" + " unless this node still completes it.",
-                    "Check the membership: " + Suggestion.on("a member", "status") + ". To resume the join, run the same command again. The node's log: " + folder.log());
+                    "The join did not complete (" + why
+                            + "), and the request to roll it back failed. The cluster rolls it back automatically"
+                            + " unless this node still completes it.",
+                    "Check the membership: " + Suggestion.on("a member", "status")
+                            + ". To resume the join, run the same command again. The node's log: " + folder.log());
         }
         Optional<ProcessHandle> running = background.process();
         if (running.isPresent()) {

@@ -54,7 +54,8 @@ final class KeysSource {
      */
     static KeySource ofDirectory(AgentCommand command, String prefix) throws IOException {
         if (command.global.endpoint != null) {
-            throw new Refusal(ExitCode.USAGE, "--stopped reads a local data directory and cannot be used with --endpoint");
+            throw new Refusal(
+                    ExitCode.USAGE, "--stopped reads a local data directory and cannot be used with --endpoint");
         }
         DataFolder folder = command.folder();
         String[] log = new String[1];
@@ -74,7 +75,8 @@ final class KeysSource {
                 },
                 prefix);
         command.err()
-                .println("The node is not running. Showing the data in " + folder.root() + " up to revision " + keys.extent().revision() + "; the cluster may have newer data." + log[0]);
+                .println("The node is not running. Showing the data in " + folder.root() + " up to revision "
+                        + keys.extent().revision() + "; the cluster may have newer data." + log[0]);
         command.err().flush();
         return keys;
     }
@@ -88,7 +90,9 @@ final class KeysSource {
             long entries = stopped.onlyInLog();
             return entries == 0
                     ? ""
-                    : "\nThe node's Raft log has up to " + entries + " unapplied entries, as is usual after a crash; their changes become visible after the" + " node starts.";
+                    : "\nThe node's Raft log has up to " + entries
+                            + " unapplied entries, as is usual after a crash; their changes become visible after the"
+                            + " node starts.";
         } catch (IOException | RuntimeException e) {
             return "\nThe node's Raft log may have unapplied entries, but cannot be read: " + e.getMessage();
         }

@@ -50,12 +50,16 @@ final class KvCommand extends GroupCommand {
 
     @Command(
             name = "get",
-            description = "Prints a key's value. A file or pipe receives the raw bytes; a terminal shows the value" + " only if it is text.")
+            description = "Prints a key's value. A file or pipe receives the raw bytes; a terminal shows the value"
+                    + " only if it is text.")
     static final class Get extends AgentCommand {
         @Parameters(index = "0", paramLabel = "KEY")
         String key = "";
 
-        @Option(names = "--revision", paramLabel = "N", description = "Read at this revision (default: the current revision).")
+        @Option(
+                names = "--revision",
+                paramLabel = "N",
+                description = "Read at this revision (default: the current revision).")
         long revision;
 
         @Override
@@ -84,7 +88,8 @@ final class KvCommand extends GroupCommand {
                     text.chars().noneMatch(c -> c == '\uFFFD' || (Character.isISOControl(c) && c != '\n' && c != '\t'));
             return plain
                     ? text
-                    : (found.form().isEmpty() ? "binary data" : found.form()) + ", " + Sizes.words(value.length) + "; redirect the output to a file or pipe to get the value";
+                    : (found.form().isEmpty() ? "binary data" : found.form()) + ", " + Sizes.words(value.length)
+                            + "; redirect the output to a file or pipe to get the value";
         }
     }
 
@@ -93,10 +98,17 @@ final class KvCommand extends GroupCommand {
             name = "list",
             description = "Lists keys with the revision of their last change and the size of their value.")
     static final class Keys extends AgentCommand {
-        @Parameters(index = "0", arity = "0..1", paramLabel = "PREFIX", description = "List only keys with this prefix.")
+        @Parameters(
+                index = "0",
+                arity = "0..1",
+                paramLabel = "PREFIX",
+                description = "List only keys with this prefix.")
         String prefix = "";
 
-        @Option(names = "--revision", paramLabel = "N", description = "Read at this revision (default: the current revision).")
+        @Option(
+                names = "--revision",
+                paramLabel = "N",
+                description = "Read at this revision (default: the current revision).")
         long revision;
 
         @Option(names = "--limit", paramLabel = "N", description = "The maximum number of keys to list.")
@@ -149,7 +161,11 @@ final class KvCommand extends GroupCommand {
 
     @Command(name = "watch", description = "Prints changes to keys as they happen, until Ctrl-C.")
     static final class Watch extends AgentCommand {
-        @Parameters(index = "0", arity = "0..1", paramLabel = "PREFIX", description = "Watch only keys with this prefix.")
+        @Parameters(
+                index = "0",
+                arity = "0..1",
+                paramLabel = "PREFIX",
+                description = "Watch only keys with this prefix.")
         String prefix = "";
 
         @Option(
@@ -196,10 +212,14 @@ final class KvCommand extends GroupCommand {
 
     @Command(
             name = "storage-versions",
-            description =
-                    "Counts Kubernetes objects by the API version in which they are stored. Objects in a" + " version that the next Kubernetes release drops must be rewritten before the upgrade.")
+            description = "Counts Kubernetes objects by the API version in which they are stored. Objects in a"
+                    + " version that the next Kubernetes release drops must be rewritten before the upgrade.")
     static final class StorageVersions extends AgentCommand {
-        @Parameters(index = "0", arity = "0..1", paramLabel = "PREFIX", description = "Count only keys with this prefix (default: ${DEFAULT-VALUE}).")
+        @Parameters(
+                index = "0",
+                arity = "0..1",
+                paramLabel = "PREFIX",
+                description = "Count only keys with this prefix (default: ${DEFAULT-VALUE}).")
         String prefix = "/registry/";
 
         @Override

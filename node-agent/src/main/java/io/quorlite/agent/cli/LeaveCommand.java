@@ -70,7 +70,9 @@ final class LeaveCommand extends AgentCommand {
             result.put("dataDir", folder.root().toString());
             Output.machine(out(), global.output, "Leave", result);
         } else if (global.output != OutputForm.QUIET) {
-            out().println(self.name() + " left cluster " + StatusTable.shortId(cluster.clusterId()) + ". Its data remains in " + folder.root() + "; to join again: node-agent join --reset <token>" + global.forThisNode());
+            out().println(self.name() + " left cluster " + StatusTable.shortId(cluster.clusterId())
+                    + ". Its data remains in " + folder.root() + "; to join again: node-agent join --reset <token>"
+                    + global.forThisNode());
         }
     }
 }

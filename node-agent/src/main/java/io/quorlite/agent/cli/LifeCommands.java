@@ -33,7 +33,8 @@ final class LifeCommands {
                 names = "--wait",
                 defaultValue = "ready",
                 paramLabel = "LEVEL",
-                description = "The state to wait for: ready (the node serves requests) or none (it has started)" + " (default: ${DEFAULT-VALUE}).")
+                description = "The state to wait for: ready (the node serves requests) or none (it has started)"
+                        + " (default: ${DEFAULT-VALUE}).")
         String wait = "ready";
 
         @Override
@@ -72,7 +73,8 @@ final class LifeCommands {
                     ExitCode.USAGE,
                     "NOT_INITIALISED",
                     "No node found in " + folder.root() + ".",
-                    "Create one: node-agent init, or node-agent join <token>; or select another directory" + " with --data-dir");
+                    "Create one: node-agent init, or node-agent join <token>; or select another directory"
+                            + " with --data-dir");
         }
         Background background = new Background(folder);
         Optional<ProcessHandle> running = background.process();
@@ -99,7 +101,8 @@ final class LifeCommands {
         requireOwn(process);
         String objection = objection(Connection.local(command));
         if (!objection.isEmpty()) {
-            Confirmation.warn(command, objection, "The cluster will not accept writes until this node is back. Stop it?");
+            Confirmation.warn(
+                    command, objection, "The cluster will not accept writes until this node is back. Stop it?");
         }
         long startNanos = System.nanoTime();
         Optional<InstalledService> service = InstalledService.of(command.folder());
@@ -108,14 +111,17 @@ final class LifeCommands {
         }
         Duration limit = command.timeout(STOP_LIMIT);
         boolean stopped = background.stop(process, limit, () -> {
-            command.err().println(Terminal.underWay() + "the node is transferring any leadership and finishing in-flight requests");
+            command.err()
+                    .println(Terminal.underWay()
+                            + "the node is transferring any leadership and finishing in-flight requests");
             command.err().flush();
         });
         if (!stopped) {
             throw new Refusal(
                     ExitCode.TIMEOUT,
                     "TIMEOUT",
-                    "The node did not stop within " + limit.toSeconds() + " s. Process " + process.pid() + " is still shutting down.",
+                    "The node did not stop within " + limit.toSeconds() + " s. Process " + process.pid()
+                            + " is still shutting down.",
                     "The node's log: " + command.folder().log());
         }
         say(
@@ -133,7 +139,8 @@ final class LifeCommands {
             throw new Refusal(
                     ExitCode.UNREACHABLE,
                     "PERMISSION_DENIED",
-                    "Permission denied: the node runs as " + owner + " (process " + process.pid() + "), but this command runs as " + self + ".",
+                    "Permission denied: the node runs as " + owner + " (process " + process.pid()
+                            + "), but this command runs as " + self + ".",
                     "Run the command as the node's owner or as root.");
         }
     }

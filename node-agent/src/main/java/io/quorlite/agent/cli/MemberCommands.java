@@ -54,7 +54,8 @@ final class MemberCommands {
 
     @Command(
             name = "remove-node",
-            description = "Permanently removes a node from the cluster, even if it is unreachable. The node stops," + " and its data directory is kept.")
+            description = "Permanently removes a node from the cluster, even if it is unreachable. The node stops,"
+                    + " and its data directory is kept.")
     static final class RemoveNode extends OnMember {
         @Parameters(index = "0", paramLabel = "NODE", description = "The node's name or ID.")
         String node = "";
@@ -120,7 +121,9 @@ final class MemberCommands {
                 result,
                 auto
                         ? result.name() + " is unpinned; the cluster assigns its role automatically"
-                        : result.name() + " is now " + role + " and is pinned to that role. To unpin it: node-agent promote --auto " + result.name());
+                        : result.name() + " is now " + role
+                                + " and is pinned to that role. To unpin it: node-agent promote --auto "
+                                + result.name());
         return ExitCode.OK;
     }
 
@@ -154,9 +157,14 @@ final class MemberCommands {
 
     @Command(
             name = "drain",
-            description = "Drains a node for maintenance: it is neither leader nor voter until undrain, but" + " continues to replicate.")
+            description = "Drains a node for maintenance: it is neither leader nor voter until undrain, but"
+                    + " continues to replicate.")
     static final class Drain extends OnMember {
-        @Parameters(index = "0", arity = "0..1", paramLabel = "NODE", description = "The node's name or ID (default: this node).")
+        @Parameters(
+                index = "0",
+                arity = "0..1",
+                paramLabel = "NODE",
+                description = "The node's name or ID (default: this node).")
         @Nullable String node;
 
         @Option(names = "--force", description = "Proceed even if the cluster may lose quorum.")
@@ -168,15 +176,22 @@ final class MemberCommands {
             show(
                     result,
                     result.state().equals("drained")
-                            ? result.name() + " is drained: it is neither leader nor voter. Undo: node-agent undrain " + result.name()
-                            : result.name() + " is draining: it stops being leader or voter as soon as that is safe. Check the" + " progress: node-agent status");
+                            ? result.name() + " is drained: it is neither leader nor voter. Undo: node-agent undrain "
+                                    + result.name()
+                            : result.name()
+                                    + " is draining: it stops being leader or voter as soon as that is safe. Check the"
+                                    + " progress: node-agent status");
             return ExitCode.OK;
         }
     }
 
     @Command(name = "undrain", description = "Allows a drained node to become a voter again.")
     static final class Undrain extends OnMember {
-        @Parameters(index = "0", arity = "0..1", paramLabel = "NODE", description = "The node's name or ID (default: this node).")
+        @Parameters(
+                index = "0",
+                arity = "0..1",
+                paramLabel = "NODE",
+                description = "The node's name or ID (default: this node).")
         @Nullable String node;
 
         @Override
@@ -189,8 +204,8 @@ final class MemberCommands {
 
     @Command(
             name = "weight",
-            description =
-                    "Sets a node's weight. If two nodes are candidates for a role, the one with the lower" + " weight is preferred.")
+            description = "Sets a node's weight. If two nodes are candidates for a role, the one with the lower"
+                    + " weight is preferred.")
     static final class Weight extends OnMember {
         @Parameters(index = "0", paramLabel = "NODE", description = "The node's name or ID.")
         String node = "";
@@ -208,8 +223,8 @@ final class MemberCommands {
 
     @Command(
             name = "compact",
-            description =
-                    "Compacts the key history up to the current revision and frees its space. Watches and" + " reads of older revisions then fail.")
+            description = "Compacts the key history up to the current revision and frees its space. Watches and"
+                    + " reads of older revisions then fail.")
     static final class Compact extends AgentCommand {
         record Done(String revision) {}
 

@@ -27,8 +27,10 @@ final class MonitoringCommand extends GroupCommand {
     @Command(
             name = "export",
             description = {
-                "Writes a Prometheus scrape configuration for the cluster's nodes, alert rules, and a" + " Grafana dashboard.",
-                "Run the command again after adding or removing nodes. Files that were edited by hand are" + " not overwritten."
+                "Writes a Prometheus scrape configuration for the cluster's nodes, alert rules, and a"
+                        + " Grafana dashboard.",
+                "Run the command again after adding or removing nodes. Files that were edited by hand are"
+                        + " not overwritten."
             })
     static final class Export extends AgentCommand {
         private static final Duration CALL = Duration.ofSeconds(10);
@@ -83,8 +85,7 @@ final class MonitoringCommand extends GroupCommand {
                             .map(address -> new ScrapeConfiguration.Target(address, member.name())))
                     .toList();
             if (targets.isEmpty()) {
-                throw new Refusal(
-                        ExitCode.UNREACHABLE, "No node has published its address yet. Retry in a moment.");
+                throw new Refusal(ExitCode.UNREACHABLE, "No node has published its address yet. Retry in a moment.");
             }
             Path pki = folder().pki();
             ScrapeConfiguration.Tls tls = new ScrapeConfiguration.Tls(
@@ -136,9 +137,11 @@ final class MonitoringCommand extends GroupCommand {
             out().println("Try it: prometheus --config.file="
                     + NodeNamed.quoted(written.get(0).toString()));
             if (scrape.tls() != null) {
-                out().println("The Prometheus user must be able to read " + scrape.tls().key() + ". This key grants admin access to the cluster.");
+                out().println("The Prometheus user must be able to read "
+                        + scrape.tls().key() + ". This key grants admin access to the cluster.");
             } else {
-                out().println("These nodes run without TLS and expose only the etcd-compatible metrics, so rules and" + " panels for Quorlite's own metrics will have no data.");
+                out().println("These nodes run without TLS and expose only the etcd-compatible metrics, so rules and"
+                        + " panels for Quorlite's own metrics will have no data.");
             }
         }
     }

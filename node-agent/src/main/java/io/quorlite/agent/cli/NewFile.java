@@ -29,7 +29,6 @@ final class NewFile {
     }
 
     static Refusal exists(Path target) {
-        return new Refusal(
-                ExitCode.CONFLICT, "FILE_EXISTS", target + " already exists and was not overwritten.", "");
+        return new Refusal(ExitCode.CONFLICT, "FILE_EXISTS", target + " already exists and was not overwritten.", "");
     }
 }

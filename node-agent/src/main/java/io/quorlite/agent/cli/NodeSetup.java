@@ -91,7 +91,8 @@ final class NodeSetup {
                     ExitCode.USAGE,
                     "ADVERTISE",
                     "--advertise: '" + host + "' is neither an IP address nor a host name.",
-                    "Specify an address at which other nodes can reach this host, such as --advertise " + hostAddress());
+                    "Specify an address at which other nodes can reach this host, such as --advertise "
+                            + hostAddress());
         }
     }
 
@@ -111,7 +112,9 @@ final class NodeSetup {
         } catch (UnknownHostException e) {
             problem = "cannot resolve " + host;
         }
-        return "--advertise: " + problem + ". Other nodes can reach this node only if that address is forwarded to it. A local" + " address of this host is " + hostAddress() + ".";
+        return "--advertise: " + problem
+                + ". Other nodes can reach this node only if that address is forwarded to it. A local"
+                + " address of this host is " + hostAddress() + ".";
     }
 
     /** Warns, before anything is created, if peers may be unable to reach the advertised address. */
@@ -173,7 +176,8 @@ final class NodeSetup {
         if (stored != null && given != null && !stored.equals(given)) {
             throw new Refusal(
                     ExitCode.CONFLICT,
-                    "The data in " + folder.root() + " belongs to a node named " + stored + "; omit --name, or use --name " + stored);
+                    "The data in " + folder.root() + " belongs to a node named " + stored
+                            + "; omit --name, or use --name " + stored);
         }
         String name = stored != null ? stored : given != null ? given : defaultName(host());
         LeafIdentity.requireName(stored != null ? "the data in " + folder.root() : "--name", name);
@@ -253,7 +257,9 @@ final class NodeSetup {
             throw new Refusal(
                     ExitCode.PREFLIGHT,
                     "PREFLIGHT",
-                    "This host failed a preflight check: " + first.name() + " " + first.value() + (first.advice().isEmpty() ? "" : " (" + first.advice() + ")") + (rejected.size() > 1 ? ", and " + (rejected.size() - 1) + " more" : "") + ".",
+                    "This host failed a preflight check: " + first.name() + " " + first.value()
+                            + (first.advice().isEmpty() ? "" : " (" + first.advice() + ")")
+                            + (rejected.size() > 1 ? ", and " + (rejected.size() - 1) + " more" : "") + ".",
                     "Show all checks: node-agent sysinfo --data-dir " + folder.root());
         }
         return findings;

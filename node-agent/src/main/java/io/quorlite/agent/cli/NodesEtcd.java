@@ -32,7 +32,8 @@ final class NodesEtcd {
             throw new Refusal(
                     ExitCode.USAGE,
                     "NOT_LOCAL",
-                    "import and export must run on a node of the cluster, but " + node.endpoint() + " is a remote endpoint.",
+                    "import and export must run on a node of the cluster, but " + node.endpoint()
+                            + " is a remote endpoint.",
                     "Run the command on that host, without --endpoint.");
         }
         NodeStatus status = node.get("/v1/node", NodeStatus.class, CALL);

@@ -47,7 +47,9 @@ final class OldData {
             throw new Refusal(
                     ExitCode.CONFLICT,
                     "DATA_PRESENT",
-                    "Refused to join: the data directory contains data of cluster " + cluster(folder) + ". Use --reset to move it to " + folder.root() + (InPlaceMove.isNeeded(folder.root()) ? "/" : ".") + "old-<timestamp>",
+                    "Refused to join: the data directory contains data of cluster " + cluster(folder)
+                            + ". Use --reset to move it to " + folder.root()
+                            + (InPlaceMove.isNeeded(folder.root()) ? "/" : ".") + "old-<timestamp>",
                     "");
         }
     }

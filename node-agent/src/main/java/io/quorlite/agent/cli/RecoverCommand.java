@@ -1,6 +1,5 @@
 package io.quorlite.agent.cli;
 
-import io.quorlite.agent.refusal.Suggestion;
 import io.quorlite.agent.admin.AdminClient;
 import io.quorlite.agent.admin.Endpoint;
 import io.quorlite.agent.admin.NodeStatus;
@@ -15,6 +14,7 @@ import io.quorlite.agent.recover.Comparison;
 import io.quorlite.agent.recover.LogReach;
 import io.quorlite.agent.refusal.ExitCode;
 import io.quorlite.agent.refusal.Refusal;
+import io.quorlite.agent.refusal.Suggestion;
 import io.quorlite.datastore.LogPosition;
 import io.quorlite.datastore.QuorumLoss;
 import io.quorlite.replication.Member;
@@ -66,8 +66,8 @@ final class RecoverCommand extends GroupCommand {
 
     @Command(
             name = "inspect",
-            description =
-                    "Shows the last Raft log position of this stopped node. Use -o json to produce the input" + " for 'force-single --position' on another host.")
+            description = "Shows the last Raft log position of this stopped node. Use -o json to produce the input"
+                    + " for 'force-single --position' on another host.")
     static final class Inspect extends AgentCommand {
         @Override
         ExitCode execute() throws Exception {
@@ -86,7 +86,9 @@ final class RecoverCommand extends GroupCommand {
 
     /** Returns the warning for a replica that is known to have diverged; see {@link QuorumLoss#isKnownWrong}. */
     private static String doubt(LogReach replica) {
-        return "The data of " + replica.name() + " has diverged from the majority and has not been repaired yet. Prefer to recover from" + " another node whose Raft log is equally up to date.";
+        return "The data of " + replica.name()
+                + " has diverged from the majority and has not been repaired yet. Prefer to recover from"
+                + " another node whose Raft log is equally up to date.";
     }
 
     private static TextTable table(List<LogReach> replicas) {
@@ -106,9 +108,15 @@ final class RecoverCommand extends GroupCommand {
     @Command(
             name = "force-single",
             description = {
-                "Creates a new single-node cluster from the data of this stopped node, replacing the old" + " cluster. The new cluster rejects the other old members; they must rejoin with a token.",
-                "An old member that reaches this node at startup detects that its cluster was replaced," + " and stops. Members that cannot reach it, run an older version or run without TLS cannot" + " detect that: a quorum of them can continue as the old cluster and accept writes that" + " the new cluster never sees (split brain). Reset each old member before it starts again;" + " the commands are printed at the end.",
-                "Compare all replicas first: stop the surviving nodes, then pass their data directories" + " with --compare, or their output of 'recover inspect -o json' with --position."
+                "Creates a new single-node cluster from the data of this stopped node, replacing the old"
+                        + " cluster. The new cluster rejects the other old members; they must rejoin with a token.",
+                "An old member that reaches this node at startup detects that its cluster was replaced,"
+                        + " and stops. Members that cannot reach it, run an older version or run without TLS cannot"
+                        + " detect that: a quorum of them can continue as the old cluster and accept writes that"
+                        + " the new cluster never sees (split brain). Reset each old member before it starts again;"
+                        + " the commands are printed at the end.",
+                "Compare all replicas first: stop the surviving nodes, then pass their data directories"
+                        + " with --compare, or their output of 'recover inspect -o json' with --position."
             })
     static final class ForceSingle extends AgentCommand {
         private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -182,14 +190,18 @@ final class RecoverCommand extends GroupCommand {
                         throw new Refusal(
                                 ExitCode.REFUSED_UNSAFE,
                                 "CLUSTER_WORKS",
-                                "Refused: " + member.name() + " is serving requests, so the cluster has quorum. Start this node; it catches up automatically.",
+                                "Refused: " + member.name()
+                                        + " is serving requests, so the cluster has quorum. Start this node; it catches up automatically.",
                                 "");
                     } else {
                         throw new Refusal(
                                 ExitCode.REFUSED_UNSAFE,
                                 "REPLICA_RUNS",
-                                "Refused: " + member.name() + " is running, so its Raft log cannot be compared. Stop it, and pass its log position with" + " --position (or its data directory with --compare).",
-                                "To get the position: " + Suggestion.on(member.name(), "stop") + "; " + Suggestion.on(member.name(), "recover inspect -o json"));
+                                "Refused: " + member.name()
+                                        + " is running, so its Raft log cannot be compared. Stop it, and pass its log position with"
+                                        + " --position (or its data directory with --compare).",
+                                "To get the position: " + Suggestion.on(member.name(), "stop") + "; "
+                                        + Suggestion.on(member.name(), "recover inspect -o json"));
                     }
                 }
             }
@@ -221,16 +233,22 @@ final class RecoverCommand extends GroupCommand {
                 throw new Refusal(
                         ExitCode.REFUSED_UNSAFE,
                         "REPLICA_RUNS",
-                        "Refused: a process is listening at the address of " + member.name() + ", but its status cannot be queried: " + answer.getMessage() + ". Stop that node, and pass its log position with --position (or its data directory with" + " --compare).",
-                        "To get the position: " + Suggestion.on(member.name(), "stop") + "; " + Suggestion.on(member.name(), "recover inspect -o json"));
+                        "Refused: a process is listening at the address of " + member.name()
+                                + ", but its status cannot be queried: " + answer.getMessage()
+                                + ". Stop that node, and pass its log position with --position (or its data directory with"
+                                + " --compare).",
+                        "To get the position: " + Suggestion.on(member.name(), "stop") + "; "
+                                + Suggestion.on(member.name(), "recover inspect -o json"));
             }
         }
 
         private static String warning(LogReach own, List<String> unseen) {
             String lost = unseen.isEmpty()
                     ? "All replicas were compared, and none is more up to date than " + own.name() + "."
-                    : "Not compared: " + String.join(", ", unseen) + ". Acknowledged writes that exist only on those nodes will be lost.";
-            return lost + "\n" + own.name() + " becomes the only member of a new cluster, with all " + own.lastIndex() + " entries of its Raft log." + unsure(own);
+                    : "Not compared: " + String.join(", ", unseen)
+                            + ". Acknowledged writes that exist only on those nodes will be lost.";
+            return lost + "\n" + own.name() + " becomes the only member of a new cluster, with all " + own.lastIndex()
+                    + " entries of its Raft log." + unsure(own);
         }
 
         /**
@@ -241,7 +259,10 @@ final class RecoverCommand extends GroupCommand {
             if (own.committedIndex() >= own.lastIndex()) {
                 return "";
             }
-            return " The entries " + (own.committedIndex() == 0 ? "" : "after index " + own.committedIndex() + " ") + "are not known to be committed, as is usual after a crash. They include acknowledged" + " writes, and the last few may be writes that were never acknowledged. All are treated as" + " committed.";
+            return " The entries " + (own.committedIndex() == 0 ? "" : "after index " + own.committedIndex() + " ")
+                    + "are not known to be committed, as is usual after a crash. They include acknowledged"
+                    + " writes, and the last few may be writes that were never acknowledged. All are treated as"
+                    + " committed.";
         }
 
         private void recover(DataFolder folder, LogReach own, LogPosition position, ProgressLines progress)
@@ -258,7 +279,8 @@ final class RecoverCommand extends GroupCommand {
             if (folder.isInitialised()) {
                 NodeStatus status = new NodeStart(folder).begin().awaitReady(true, timeout(LIMIT));
                 progress.done("node " + own.name() + " started", "revision " + status.revision());
-                progress.say("To add each other node again, run here: node-agent add-node" + global.forThisNode() + "; then: " + Suggestion.on("that node", "join --reset <token>"));
+                progress.say("To add each other node again, run here: node-agent add-node" + global.forThisNode()
+                        + "; then: " + Suggestion.on("that node", "join --reset <token>"));
                 progress.say("Clients over TCP need the new certificate in "
                         + folder.pki().resolve("client.crt"));
             }
@@ -279,8 +301,11 @@ final class RecoverCommand extends GroupCommand {
             if (leftBehind.isEmpty()) {
                 return "The old cluster had no other members.";
             }
-            StringBuilder text =
-                    new StringBuilder("The old cluster's other members must not start with their old data: a quorum of them" + " could continue without this node (split brain). Members that reach this node detect the" + " recovery and stop. To be safe, run these commands on each host before its node starts" + " (add --data-dir if it is not the default):");
+            StringBuilder text = new StringBuilder(
+                    "The old cluster's other members must not start with their old data: a quorum of them"
+                            + " could continue without this node (split brain). Members that reach this node detect the"
+                            + " recovery and stop. To be safe, run these commands on each host before its node starts"
+                            + " (add --data-dir if it is not the default):");
             for (Member member : leftBehind) {
                 text.append("\n  ")
                         .append(member.name())

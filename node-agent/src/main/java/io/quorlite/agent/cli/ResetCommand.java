@@ -16,7 +16,8 @@ import picocli.CommandLine.Option;
 /** {@code reset}: removes the node from this host. Its data is moved aside, not deleted. */
 @Command(
         name = "reset",
-        description = "Stops this node and moves its data directory aside, so that init or join can start from scratch.")
+        description =
+                "Stops this node and moves its data directory aside, so that init or join can start from scratch.")
 final class ResetCommand extends AgentCommand {
     private static final Duration CALL = Duration.ofSeconds(10);
     private static final Duration STOP = Duration.ofSeconds(60);
@@ -30,7 +31,9 @@ final class ResetCommand extends AgentCommand {
         folder.requireAccess();
         OldData.finishInPlace(folder);
         if (!OldData.exists(folder)) {
-            out().println((Files.exists(folder.root()) ? "nothing to reset: no node found in " : "nothing to reset: no such directory: ")
+            out().println((Files.exists(folder.root())
+                            ? "nothing to reset: no node found in "
+                            : "nothing to reset: no such directory: ")
                     + folder.root());
             return ExitCode.OK;
         }
@@ -67,14 +70,17 @@ final class ResetCommand extends AgentCommand {
             throw new Refusal(
                     ExitCode.REFUSED_UNSAFE,
                     "MEMBER",
-                    "Refused: the node is running, and its cluster membership cannot be checked: " + e.getMessage() + ". Stop it first: node-agent stop" + global.forThisNode() + ". To override: --force",
+                    "Refused: the node is running, and its cluster membership cannot be checked: " + e.getMessage()
+                            + ". Stop it first: node-agent stop" + global.forThisNode() + ". To override: --force",
                     "");
         }
         if (cluster.members().size() > 1) {
             throw new Refusal(
                     ExitCode.REFUSED_UNSAFE,
                     "MEMBER",
-                    "Refused: this node is one of " + cluster.members().size() + " members, and a reset would not remove it from the cluster. Leave the cluster first:" + " node-agent leave" + global.forThisNode() + ". To override: --force",
+                    "Refused: this node is one of " + cluster.members().size()
+                            + " members, and a reset would not remove it from the cluster. Leave the cluster first:"
+                            + " node-agent leave" + global.forThisNode() + ". To override: --force",
                     "");
         }
     }

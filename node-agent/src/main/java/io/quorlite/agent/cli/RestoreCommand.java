@@ -1,6 +1,5 @@
 package io.quorlite.agent.cli;
 
-import io.quorlite.agent.refusal.Suggestion;
 import io.quorlite.agent.admin.NodeStatus;
 import io.quorlite.agent.admin.RestoreRoute;
 import io.quorlite.agent.config.DataFolder;
@@ -10,6 +9,7 @@ import io.quorlite.agent.node.NodeSettings;
 import io.quorlite.agent.node.Peers;
 import io.quorlite.agent.refusal.ExitCode;
 import io.quorlite.agent.refusal.Refusal;
+import io.quorlite.agent.refusal.Suggestion;
 import io.quorlite.backup.Backup;
 import io.quorlite.backup.BackupFacts;
 import io.quorlite.backup.BackupFile;
@@ -42,9 +42,12 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "restore",
         description = {
-            "Restores the cluster's data from a backup. Writes made after the backup are lost; a copy" + " of the previous data is kept.",
+            "Restores the cluster's data from a backup. Writes made after the backup are lost; a copy"
+                    + " of the previous data is kept.",
             "If the node is running, all nodes of its cluster load the backup at the same time and" + " keep running.",
-            "If the node is stopped, it becomes the only member of a new cluster and is started; the" + " other nodes rejoin with a token. It keeps its name and addresses. If no node exists" + " yet, they are chosen as for 'init'."
+            "If the node is stopped, it becomes the only member of a new cluster and is started; the"
+                    + " other nodes rejoin with a token. It keeps its name and addresses. If no node exists"
+                    + " yet, they are chosen as for 'init'."
         })
 final class RestoreCommand extends AgentCommand {
     private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -79,14 +82,15 @@ final class RestoreCommand extends AgentCommand {
 
     @Option(
             names = "--force",
-            description = "Apply --other-cluster, --without-unreachable, --before-finalize and --others-running." + " None of them allows a restore that would stop a node.")
+            description = "Apply --other-cluster, --without-unreachable, --before-finalize and --others-running."
+                    + " None of them allows a restore that would stop a node.")
     boolean force;
 
     @Option(
             names = "--bump-revision",
             paramLabel = "N",
-            description =
-                    "Continue at the backup's revision plus N (default: at least a billion higher, derived" + " from the current time).")
+            description = "Continue at the backup's revision plus N (default: at least a billion higher, derived"
+                    + " from the current time).")
     @Nullable Long bumpRevision;
 
     @Option(
@@ -204,7 +208,9 @@ final class RestoreCommand extends AgentCommand {
         if (folder.isInitialised() && !given.isEmpty()) {
             throw new Refusal(
                     ExitCode.USAGE,
-                    "A restore cannot change the settings of the node in " + folder.root() + ": omit " + given.keySet().iterator().next().option() + ", or first reset the node with node-agent reset" + global.forThisNode());
+                    "A restore cannot change the settings of the node in " + folder.root() + ": omit "
+                            + given.keySet().iterator().next().option()
+                            + ", or first reset the node with node-agent reset" + global.forThisNode());
         }
         return given;
     }
@@ -249,7 +255,9 @@ final class RestoreCommand extends AgentCommand {
                 throw new Refusal(
                         ExitCode.REFUSED_UNSAFE,
                         "CLUSTER_RUNS",
-                        "Refused: " + other.name() + " at " + other.peerAddress().host() + " is still running, and would continue as the old cluster.",
+                        "Refused: " + other.name() + " at "
+                                + other.peerAddress().host()
+                                + " is still running, and would continue as the old cluster.",
                         "Stop it first: " + Suggestion.on(other.name(), "stop") + ". To override: --others-running");
             }
         }
@@ -279,7 +287,11 @@ final class RestoreCommand extends AgentCommand {
         NodeSettings settings = restored.settings();
 
         progress.done("backup is whole", "backup verified", backup.content());
-        progress.say("Would " + (restored.replacesData() ? "move " + restored.folder().root() + " aside, " : "") + "make " + settings.name() + " the only member of a new cluster with its data in " + restored.folder().root() + ", and start it at about revision " + revision + ". Older revisions would count as compacted. Writes made after the backup would be lost.");
+        progress.say("Would "
+                + (restored.replacesData() ? "move " + restored.folder().root() + " aside, " : "") + "make "
+                + settings.name() + " the only member of a new cluster with its data in "
+                + restored.folder().root() + ", and start it at about revision " + revision
+                + ". Older revisions would count as compacted. Writes made after the backup would be lost.");
         changes.forEach(progress::say);
         others.forEach(other -> progress.say("Then " + other.name() + " would have to join again."));
         progress.say("Nothing was changed.");
@@ -296,14 +308,17 @@ final class RestoreCommand extends AgentCommand {
     private void report(
             ProgressLines progress, DataFolder folder, NodeStatus status, List<Member> others, @Nullable Path aside) {
         String id = StatusTable.shortId(status.clusterId());
-        progress.say("Cluster " + id + " is ready, with one node. To add each other node, run here: node-agent add-node" + global.forThisNode() + "; then: " + Suggestion.on("that node", "join --reset <token>"));
+        progress.say("Cluster " + id + " is ready, with one node. To add each other node, run here: node-agent add-node"
+                + global.forThisNode() + "; then: " + Suggestion.on("that node", "join --reset <token>"));
         if (!others.isEmpty()) {
-            progress.say(
-                    "The old cluster's other members must not start with their old data: a quorum of them" + " would continue as the old cluster (split brain). Reset those that do not rejoin: " + Suggestion.on("each of them", "reset --yes"));
+            progress.say("The old cluster's other members must not start with their old data: a quorum of them"
+                    + " would continue as the old cluster (split brain). Reset those that do not rejoin: "
+                    + Suggestion.on("each of them", "reset --yes"));
         }
         progress.say("Clients over TCP need the new ca.crt, client.crt and client.key in " + folder.pki());
         if (aside != null) {
-            progress.say("To return to the old data: node-agent stop" + global.forThisNode() + "; node-agent reset --yes" + global.forThisNode() + "; " + OldData.wayBack(folder, aside));
+            progress.say("To return to the old data: node-agent stop" + global.forThisNode()
+                    + "; node-agent reset --yes" + global.forThisNode() + "; " + OldData.wayBack(folder, aside));
         }
         Map<String, Object> result = new LinkedHashMap<>();
         result.put("type", "result");

@@ -27,14 +27,15 @@ final class RunCommand extends AgentCommand {
             names = "--initial-cluster",
             defaultValue = "",
             paramLabel = "NAME=HOST:PORT,…",
-            description =
-                    "The members of a new cluster with their peer addresses; use the same value on all nodes." + " Omit it for a standalone node.")
+            description = "The members of a new cluster with their peer addresses; use the same value on all nodes."
+                    + " Omit it for a standalone node.")
     String initialCluster = "";
 
     @Option(
             names = "--initial-cluster-token",
             defaultValue = NodeRun.INITIAL_CLUSTER_TOKEN,
-            description = "Distinguishes clusters that have the same member names and addresses (default: ${DEFAULT-VALUE}).")
+            description =
+                    "Distinguishes clusters that have the same member names and addresses (default: ${DEFAULT-VALUE}).")
     String initialClusterToken = "";
 
     /** Returns false: lost output must not turn a clean stop into a failure, which a supervisor would restart. */

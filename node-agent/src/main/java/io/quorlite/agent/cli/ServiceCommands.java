@@ -22,11 +22,11 @@ import picocli.CommandLine.Option;
 final class ServiceCommands {
     private ServiceCommands() {}
 
-    @Command(
-            name = "install",
-            description = "Installs the node as a systemd or OpenRC service that starts at boot.")
+    @Command(name = "install", description = "Installs the node as a systemd or OpenRC service that starts at boot.")
     static final class Install extends AgentCommand {
-        @Option(names = "--dry-run", description = "Show the service file and the commands that would be run; change nothing.")
+        @Option(
+                names = "--dry-run",
+                description = "Show the service file and the commands that would be run; change nothing.")
         boolean dryRun;
 
         @Option(
@@ -38,13 +38,15 @@ final class ServiceCommands {
         @Option(
                 names = "--user",
                 paramLabel = "NAME",
-                description = "The user that the service runs as (default: the data directory's owner, otherwise node-agent).")
+                description =
+                        "The user that the service runs as (default: the data directory's owner, otherwise node-agent).")
         @Nullable String user;
 
         @Option(
                 names = "--program",
                 paramLabel = "FILE",
-                description = "The executable that the service starts, such as a symlink to the newest version" + " (default: this executable).")
+                description = "The executable that the service starts, such as a symlink to the newest version"
+                        + " (default: this executable).")
         @Nullable Path program;
 
         @Override
@@ -56,7 +58,8 @@ final class ServiceCommands {
                         ExitCode.USAGE,
                         "NO_INIT_SYSTEM",
                         "This host runs neither systemd nor OpenRC.",
-                        "Configure your process supervisor to run: node-agent run --data-dir " + folder.root() + "; or preview the service file: node-agent install --dry-run --init-system systemd");
+                        "Configure your process supervisor to run: node-agent run --data-dir " + folder.root()
+                                + "; or preview the service file: node-agent install --dry-run --init-system systemd");
             }
             ServiceProgram own = ServiceProgram.ofThisProcess();
             ServiceProgram started = program == null ? own : own.named(program);
@@ -64,7 +67,10 @@ final class ServiceCommands {
                     ? ServiceFile.systemd(folder, started, account(folder))
                     : ServiceFile.openRc(folder, started, account(folder));
             started.passing(folder)
-                    .ifPresent(path -> err().println("Note: " + path + " will not survive a reboot, but the service needs it. Move it to a persistent directory."));
+                    .ifPresent(
+                            path -> err().println(
+                                            "Note: " + path
+                                                    + " will not survive a reboot, but the service needs it. Move it to a persistent directory."));
             if (!dryRun) {
                 install(file);
             }
@@ -78,7 +84,8 @@ final class ServiceCommands {
                 file.enable().forEach(command -> out().println("# then: " + String.join(" ", command)));
                 return ExitCode.OK;
             }
-            out().println("installed " + file.path() + "; the service starts at boot. Start it now: node-agent start" + (global.dataDirectory == null ? "" : " --data-dir " + folder.root()));
+            out().println("installed " + file.path() + "; the service starts at boot. Start it now: node-agent start"
+                    + (global.dataDirectory == null ? "" : " --data-dir " + folder.root()));
             return ExitCode.OK;
         }
 
@@ -94,7 +101,9 @@ final class ServiceCommands {
 
         private void install(ServiceFile file) throws Exception {
             if (!System.getProperty("user.name").equals("root")) {
-                throw new Refusal(ExitCode.USAGE, "Installing a service requires root. To preview the service file, add --dry-run.");
+                throw new Refusal(
+                        ExitCode.USAGE,
+                        "Installing a service requires root. To preview the service file, add --dry-run.");
             }
             requireAccount(account(folder()));
             if (Files.exists(file.path()) && !ServiceFile.isOf(folder(), Files.readString(file.path()))) {
@@ -121,7 +130,8 @@ final class ServiceCommands {
                         ExitCode.USAGE,
                         "NO_ACCOUNT",
                         "Cannot run the service as user " + account + ": the user does not exist.",
-                        "Create the user: useradd --system --shell /usr/sbin/nologin " + account + "; or choose another with --user");
+                        "Create the user: useradd --system --shell /usr/sbin/nologin " + account
+                                + "; or choose another with --user");
             }
         }
 

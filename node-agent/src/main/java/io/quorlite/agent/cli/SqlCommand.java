@@ -27,8 +27,10 @@ import picocli.CommandLine.Parameters;
         name = "sql",
         description = {
             "Runs SQL statements from an interactive prompt, a pipe, or -c. '.help' lists the shell's" + " commands.",
-            "With DATABASE: opens one of the cluster's SQL databases, from any node. --create creates" + " it if it does not exist.",
-            "With --kv: queries the key space as the tables 'kv' and 'history'. The tables are a" + " local copy, made on first use, so statements neither change nor block the store."
+            "With DATABASE: opens one of the cluster's SQL databases, from any node. --create creates"
+                    + " it if it does not exist.",
+            "With --kv: queries the key space as the tables 'kv' and 'history'. The tables are a"
+                    + " local copy, made on first use, so statements neither change nor block the store."
         },
         subcommands = {
             DatabaseCommands.ListAll.class,
@@ -43,7 +45,8 @@ final class SqlCommand extends AgentCommand {
     @Option(
             names = "--database",
             paramLabel = "NAME",
-            description = "The database to open. Use this option if its name is also a sub-command: list, import," + " export or drop.")
+            description = "The database to open. Use this option if its name is also a sub-command: list, import,"
+                    + " export or drop.")
     @Nullable String database;
 
     @Option(names = "--create", description = "Create the database if it does not exist.")
@@ -58,13 +61,19 @@ final class SqlCommand extends AgentCommand {
             description = "Run these statements and exit.")
     @Nullable String command;
 
-    @Option(names = "--mode", paramLabel = "MODE", description = "The output mode: table, csv, json or line (default: table).")
+    @Option(
+            names = "--mode",
+            paramLabel = "MODE",
+            description = "The output mode: table, csv, json or line (default: table).")
     @Nullable Mode mode;
 
     @Option(names = "--prefix", paramLabel = "PREFIX", description = "With --kv: load only keys with this prefix.")
     String prefix = "";
 
-    @Option(names = "--revision", paramLabel = "N", description = "With --kv: read the keys at this revision (default: the current revision).")
+    @Option(
+            names = "--revision",
+            paramLabel = "N",
+            description = "With --kv: read the keys at this revision (default: the current revision).")
     long revision;
 
     @Option(
@@ -75,7 +84,8 @@ final class SqlCommand extends AgentCommand {
 
     @Option(
             names = "--stopped",
-            description = "With --kv: read the data directory of a stopped node. The node cannot start while its" + " data is being copied.")
+            description = "With --kv: read the data directory of a stopped node. The node cannot start while its"
+                    + " data is being copied.")
     boolean stopped;
 
     @Option(
@@ -106,7 +116,10 @@ final class SqlCommand extends AgentCommand {
         String chosen = chosen();
         if (kv == (chosen != null)) {
             throw new Refusal(
-                    ExitCode.USAGE, "NO_DATABASE", "Specify either a database name, or --kv for the key space.", kv ? "" : known());
+                    ExitCode.USAGE,
+                    "NO_DATABASE",
+                    "Specify either a database name, or --kv for the key space.",
+                    kv ? "" : known());
         }
         if (chosen == null) {
             return KeyTables.open(keys(), revision, new CopyProgress(new ProgressLines(global.output, err())));
@@ -161,7 +174,8 @@ final class SqlCommand extends AgentCommand {
     }
 
     private void converse(Shell shell) throws IOException {
-        out().println((kv ? "The keys are in the tables kv and history. " : "") + "'.help' lists commands, Ctrl-D exits.");
+        out().println((kv ? "The keys are in the tables kv and history. " : "")
+                + "'.help' lists commands, Ctrl-D exits.");
         out().flush();
         String chosen = chosen();
         String shown = chosen == null ? "kv" : chosen;
@@ -185,7 +199,8 @@ final class SqlCommand extends AgentCommand {
                     case QUIET -> Mode.CSV;
                     case YAML ->
                         throw new Refusal(
-                                ExitCode.USAGE, "sql does not support YAML output; use --mode table, csv, json or line");
+                                ExitCode.USAGE,
+                                "sql does not support YAML output; use --mode table, csv, json or line");
                     default -> Mode.TABLE;
                 };
         boolean headers = global.output != OutputForm.QUIET;

@@ -15,8 +15,8 @@ import picocli.CommandLine.Option;
 /** {@code status}: shows the cluster's status on one screen. */
 @Command(
         name = "status",
-        description =
-                "Shows the cluster's status. Exits with 12 if the cluster is degraded, and with 4 if it" + " has no leader.")
+        description = "Shows the cluster's status. Exits with 12 if the cluster is degraded, and with 4 if it"
+                + " has no leader.")
 final class StatusCommand extends AgentCommand {
     private static final Duration CALL = Duration.ofSeconds(10);
     private static final long WAIT_LOOK_MILLIS = 100;
@@ -38,7 +38,9 @@ final class StatusCommand extends AgentCommand {
             description = "Wait until the node serves requests (ready), or until the cluster tolerates a failure (ha).")
     @Nullable Wait wait;
 
-    @Option(names = "--watch", description = "Refresh the status every two seconds until interrupted, or until --timeout.")
+    @Option(
+            names = "--watch",
+            description = "Refresh the status every two seconds until interrupted, or until --timeout.")
     boolean watch;
 
     @Override
@@ -100,7 +102,9 @@ final class StatusCommand extends AgentCommand {
                         : isHighlyAvailable(client.get("/v1/status", ClusterStatus.class, CALL))) {
                     return;
                 }
-                last = level == Wait.READY ? "the node is not serving requests yet" : "the cluster is not highly available yet";
+                last = level == Wait.READY
+                        ? "the node is not serving requests yet"
+                        : "the cluster is not highly available yet";
             } catch (Refusal e) {
                 last = String.valueOf(e.getMessage());
             }
@@ -109,7 +113,8 @@ final class StatusCommand extends AgentCommand {
         throw new Refusal(
                 ExitCode.TIMEOUT,
                 "TIMEOUT",
-                "Timed out waiting for '" + level.name().toLowerCase(java.util.Locale.ROOT) + "' after " + limit.toSeconds() + " s: " + last,
+                "Timed out waiting for '" + level.name().toLowerCase(java.util.Locale.ROOT) + "' after "
+                        + limit.toSeconds() + " s: " + last,
                 "");
     }
 

@@ -87,7 +87,8 @@ final class StatusTable {
             return "1 node, tolerates 0 failures";
         }
         if (quorum.healthy() < voters) {
-            return quorum.healthy() + " of " + voters + " voters" + (quorum.healthy() == 1 ? " responds" : " respond") + ", tolerates 0 failures";
+            return quorum.healthy() + " of " + voters + " voters" + (quorum.healthy() == 1 ? " responds" : " respond")
+                    + ", tolerates 0 failures";
         }
         if (voters > 2
                 && !status.hasNoLeader()

@@ -15,7 +15,8 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "sysinfo",
-        description = "Checks whether this host is suitable for a node. Exits with 12 on warnings, and with 13" + " if a check fails.")
+        description = "Checks whether this host is suitable for a node. Exits with 12 on warnings, and with 13"
+                + " if a check fails.")
 final class SysinfoCommand extends AgentCommand {
     @Mixin
     final ConfigOptions options = new ConfigOptions();

@@ -30,7 +30,10 @@ final class TokenCommands {
         @Option(names = "--ttl", paramLabel = "TIME", description = "How long the token is valid (default: 1h).")
         @Nullable String ttl;
 
-        @Option(names = "--uses", paramLabel = "N", description = "The number of nodes that may join with the token (default: 1).")
+        @Option(
+                names = "--uses",
+                paramLabel = "N",
+                description = "The number of nodes that may join with the token (default: 1).")
         @Nullable Integer uses;
 
         @Option(
@@ -43,7 +46,10 @@ final class TokenCommands {
         @Option(names = "--name", paramLabel = "NAME", description = "Restrict the token to a node with this name.")
         @Nullable String name;
 
-        @Option(names = "--description", paramLabel = "TEXT", description = "A description of the token, shown by 'token list'.")
+        @Option(
+                names = "--description",
+                paramLabel = "TEXT",
+                description = "A description of the token, shown by 'token list'.")
         @Nullable String description;
 
         @Override
@@ -80,7 +86,8 @@ final class TokenCommands {
                     + token.id());
             if (token.endpoints().stream()
                     .allMatch(endpoint -> endpoint.startsWith("127.") || endpoint.startsWith("[::1]"))) {
-                out().println("These are loopback addresses, so the new node must run on this host, with its own" + " --data-dir and its own --advertise address, such as 127.0.0.12.");
+                out().println("These are loopback addresses, so the new node must run on this host, with its own"
+                        + " --data-dir and its own --advertise address, such as 127.0.0.12.");
             }
         }
     }
@@ -136,7 +143,9 @@ final class TokenCommands {
         }
     }
 
-    @Command(name = "inspect", description = "Decodes a join token without contacting the cluster. The secret is not shown.")
+    @Command(
+            name = "inspect",
+            description = "Decodes a join token without contacting the cluster. The secret is not shown.")
     static final class Inspect extends AgentCommand {
         @Parameters(index = "0", paramLabel = "TOKEN", description = "The join token.")
         String text = "";
@@ -166,7 +175,9 @@ final class TokenCommands {
         }
     }
 
-    @Command(name = "revoke", description = "Revokes a join token. Nodes that have already joined with it remain members.")
+    @Command(
+            name = "revoke",
+            description = "Revokes a join token. Nodes that have already joined with it remain members.")
     static final class Revoke extends AgentCommand {
         @Parameters(index = "0", paramLabel = "ID", description = "The token's ID, such as k3x9q2.")
         String id = "";

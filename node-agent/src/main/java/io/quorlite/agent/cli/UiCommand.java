@@ -13,8 +13,7 @@ import picocli.CommandLine.Option;
 /** {@code ui}: serves the status page locally, because a browser has no certificate for the admin port. */
 @Command(
         name = "ui",
-        description =
-                "Serves the cluster's status page on a loopback port and prints its URL. Runs until Ctrl-C.",
+        description = "Serves the cluster's status page on a loopback port and prints its URL. Runs until Ctrl-C.",
         footer = {
             "",
             "To open the page from another host, forward a port of your choice:",

@@ -32,7 +32,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "upgrade",
         description = {
-            "Performs a rolling upgrade of the cluster to this binary's version, without downtime." + " Without a sub-command, shows the upgrade status and the next step.",
+            "Performs a rolling upgrade of the cluster to this binary's version, without downtime."
+                    + " Without a sub-command, shows the upgrade status and the next step.",
             "Run 'upgrade run' on each node with the new binary, then run 'upgrade finalize' once."
         },
         subcommands = {
@@ -51,7 +52,8 @@ final class UpgradeCommand extends AgentCommand {
             throw new Refusal(
                     ExitCode.DEGRADED,
                     "INTERRUPTED",
-                    "This node's switch from version " + change.get().from().version() + " to " + change.get().to().version() + " was interrupted or is still in progress.",
+                    "This node's switch from version " + change.get().from().version() + " to "
+                            + change.get().to().version() + " was interrupted or is still in progress.",
                     "To resume: node-agent upgrade run; to roll back: node-agent upgrade rollback");
         }
         show(this, Connection.open(this).get("/v1/status", ClusterStatus.class, timeout(CALL)), change.orElse(null));
@@ -122,7 +124,9 @@ final class UpgradeCommand extends AgentCommand {
         @Option(
                 names = "--start-timeout",
                 paramLabel = "TIME",
-                description = "How long the restarted node may take to serve requests before the previous binary is" + " started again (default: 5m). --timeout sets how long to wait for the other nodes" + " (default: 30m).")
+                description = "How long the restarted node may take to serve requests before the previous binary is"
+                        + " started again (default: 5m). --timeout sets how long to wait for the other nodes"
+                        + " (default: 30m).")
         @Nullable String startTimeout;
 
         abstract NodeUpgrade.Done change(NodeUpgrade node) throws Exception;
@@ -171,7 +175,8 @@ final class UpgradeCommand extends AgentCommand {
         if (command.global.endpoint != null) {
             throw new Refusal(
                     ExitCode.USAGE,
-                    "--endpoint cannot be used here: run this command on the node's own host, with the binary" + " that the node should run");
+                    "--endpoint cannot be used here: run this command on the node's own host, with the binary"
+                            + " that the node should run");
         }
         DataFolder folder = command.folder();
         folder.requireAccess();
@@ -181,7 +186,8 @@ final class UpgradeCommand extends AgentCommand {
     @Command(
             name = "run",
             description = {
-                "Upgrades the local node to this binary. Run it on each host with the new binary. It can" + " run on all hosts at once: the nodes restart one at a time, the leader last.",
+                "Upgrades the local node to this binary. Run it on each host with the new binary. It can"
+                        + " run on all hosts at once: the nodes restart one at a time, the leader last.",
                 "If the node does not become ready with this binary, the previous binary is started again."
             })
     static final class Run extends Changing {
@@ -197,8 +203,8 @@ final class UpgradeCommand extends AgentCommand {
 
     @Command(
             name = "rollback",
-            description =
-                    "Rolls the local node back to the binary from before the upgrade, keeping the current" + " data. Possible only before 'upgrade finalize'.")
+            description = "Rolls the local node back to the binary from before the upgrade, keeping the current"
+                    + " data. Possible only before 'upgrade finalize'.")
     static final class Rollback extends Changing {
         @Override
         NodeUpgrade.Done change(NodeUpgrade node) throws Exception {
@@ -208,8 +214,8 @@ final class UpgradeCommand extends AgentCommand {
 
     @Command(
             name = "finalize",
-            description =
-                    "Enables the new version's features after all nodes have been upgraded. The upgrade" + " cannot be rolled back afterwards. Run it once, on any node.")
+            description = "Enables the new version's features after all nodes have been upgraded. The upgrade"
+                    + " cannot be rolled back afterwards. Run it once, on any node.")
     static final class Finalize extends AgentCommand {
         private static final Duration LIMIT = Duration.ofSeconds(60);
 
@@ -226,14 +232,16 @@ final class UpgradeCommand extends AgentCommand {
                         "");
             }
             if (standing.state() == Standing.State.TO_FINALIZE) {
-                Confirmation.ask(this, "After this, no node can roll back to the previous version. Finalize the upgrade?");
+                Confirmation.ask(
+                        this, "After this, no node can roll back to the previous version. Finalize the upgrade?");
             }
             String reply = client.call("POST", UpgradeRoute.PATH, null, timeout(LIMIT));
             UpgradeRoute.Finalized done = Json.read(reply, UpgradeRoute.Finalized.class);
             if (global.output.isMachine()) {
                 Output.reply(out(), global.output, "UpgradeEnd", reply);
             } else if (global.output != OutputForm.QUIET) {
-                out().println("The cluster version is " + (done.changed() ? "now " : "already ") + done.clusterVersion() + (done.changed() ? ", and its new features are enabled." : "."));
+                out().println("The cluster version is " + (done.changed() ? "now " : "already ") + done.clusterVersion()
+                        + (done.changed() ? ", and its new features are enabled." : "."));
             }
             return ExitCode.OK;
         }

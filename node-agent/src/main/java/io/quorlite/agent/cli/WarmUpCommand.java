@@ -31,25 +31,35 @@ final class WarmUpCommand extends AgentCommand {
     @Option(
             names = "--commands",
             paramLabel = "DIRECTORY",
-            description = "Run only commands in this JVM, and nodes in separate processes, with their data in this" + " directory.")
+            description = "Run only commands in this JVM, and nodes in separate processes, with their data in this"
+                    + " directory.")
     @Nullable Path commands;
 
     @Option(
             names = "--nodes",
             paramLabel = "DIRECTORY",
-            description = "Run only nodes in this JVM, and commands in separate processes, with their data in this" + " directory.")
+            description = "Run only nodes in this JVM, and commands in separate processes, with their data in this"
+                    + " directory.")
     @Nullable Path nodes;
 
-    @Option(names = "--calls", paramLabel = "PORT", description = "Send one request of each kind to the local node on this port.")
+    @Option(
+            names = "--calls",
+            paramLabel = "PORT",
+            description = "Send one request of each kind to the local node on this port.")
     int calls;
 
-    @Option(names = "--rounds", description = "With --nodes or --calls: the number of times to repeat each typical request.")
+    @Option(
+            names = "--rounds",
+            description = "With --nodes or --calls: the number of times to repeat each typical request.")
     int rounds;
 
     @Option(names = "--pki", paramLabel = "DIRECTORY", description = "The directory with the certificates for --calls.")
     @Nullable Path pki;
 
-    @Option(names = "--sqlite-library", paramLabel = "DIRECTORY", description = "The directory into which to extract SQLite's native library.")
+    @Option(
+            names = "--sqlite-library",
+            paramLabel = "DIRECTORY",
+            description = "The directory into which to extract SQLite's native library.")
     @Nullable Path sqliteLibrary;
 
     @Override

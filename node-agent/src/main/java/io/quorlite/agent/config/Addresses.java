@@ -18,7 +18,9 @@ public final class Addresses {
         if (bare.startsWith("https://")) {
             throw new Refusal(
                     ExitCode.USAGE,
-                    option + " " + text + ": https:// is not supported here. A node that was not initialised serves only plaintext," + " on loopback addresses; use http://, or set up TLS with: node-agent init");
+                    option + " " + text
+                            + ": https:// is not supported here. A node that was not initialised serves only plaintext,"
+                            + " on loopback addresses; use http://, or set up TLS with: node-agent init");
         }
         try {
             return PeerAddress.parse(bare.endsWith("/") ? bare.substring(0, bare.length() - 1) : bare);
@@ -37,7 +39,9 @@ public final class Addresses {
                 if (!resolved.isLoopbackAddress()) {
                     throw new Refusal(
                             ExitCode.REFUSED_UNSAFE,
-                            "Refused: " + option + " " + address + " is not a loopback address, and without TLS anyone on that network could read and change" + " the data. Use a loopback address such as 127.0.0.1:" + address.port() + ".");
+                            "Refused: " + option + " " + address
+                                    + " is not a loopback address, and without TLS anyone on that network could read and change"
+                                    + " the data. Use a loopback address such as 127.0.0.1:" + address.port() + ".");
                 }
             }
         } catch (UnknownHostException e) {
@@ -62,7 +66,8 @@ public final class Addresses {
                 if (other.name().equals(peer.name()) || other.address().equals(peer.address())) {
                     throw new Refusal(
                             ExitCode.USAGE,
-                            "--initial-cluster: '" + item + "' and '" + other.name() + "=" + other.address() + "' have the same name or the same address; both must be unique");
+                            "--initial-cluster: '" + item + "' and '" + other.name() + "=" + other.address()
+                                    + "' have the same name or the same address; both must be unique");
                 }
             }
             peers.add(peer);

@@ -54,8 +54,7 @@ public final class Configuration {
 
     private void requireApiVersion() {
         if (!text(Key.API_VERSION).equalsIgnoreCase(API_VERSION)) {
-            throw wrong(
-                    Key.API_VERSION, "must be '" + API_VERSION + "', not '" + text(Key.API_VERSION) + "'");
+            throw wrong(Key.API_VERSION, "must be '" + API_VERSION + "', not '" + text(Key.API_VERSION) + "'");
         }
     }
 
@@ -93,7 +92,8 @@ public final class Configuration {
             int last = choices.length - 1;
             throw wrong(
                     key,
-                    "must be " + String.join(", ", known.subList(0, last)) + " or " + choices[last] + ", not '" + text(key) + "'");
+                    "must be " + String.join(", ", known.subList(0, last)) + " or " + choices[last] + ", not '"
+                            + text(key) + "'");
         }
         return value;
     }
@@ -138,7 +138,11 @@ public final class Configuration {
             throw wrong(key, "'" + text(key) + "' is not an integer");
         }
         if (number < least) {
-            throw wrong(key, least == 0 ? "must not be negative, but is " + number : "must be at least " + least + ", not " + number);
+            throw wrong(
+                    key,
+                    least == 0
+                            ? "must not be negative, but is " + number
+                            : "must be at least " + least + ", not " + number);
         }
         return number;
     }

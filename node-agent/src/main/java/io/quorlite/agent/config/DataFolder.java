@@ -92,7 +92,8 @@ public record DataFolder(Path root) {
                     ExitCode.CONFLICT,
                     "ETCD_DATA",
                     root + " is an etcd data directory, which Quorlite cannot open: the node would start empty.",
-                    "While etcd is running: etcdctl snapshot save FILE. Then: node-agent restore FILE" + " --data-dir NEW_DIR. See docs/migration.md for other ways to migrate.");
+                    "While etcd is running: etcdctl snapshot save FILE. Then: node-agent restore FILE"
+                            + " --data-dir NEW_DIR. See docs/migration.md for other ways to migrate.");
         }
     }
 
@@ -206,7 +207,8 @@ public record DataFolder(Path root) {
         if (brief.toString().getBytes(StandardCharsets.UTF_8).length > SOCKET_PATH_BYTES_MAX) {
             throw new Refusal(
                     ExitCode.USAGE,
-                    "the Unix socket path exceeds the limit of " + SOCKET_PATH_BYTES_MAX + " bytes, and so does the fallback path " + brief + ". Use a shorter --data-dir.");
+                    "the Unix socket path exceeds the limit of " + SOCKET_PATH_BYTES_MAX
+                            + " bytes, and so does the fallback path " + brief + ". Use a shorter --data-dir.");
         }
         return brief;
     }

@@ -27,7 +27,9 @@ public final class EtcdSettings {
             entry("quota-backend-bytes", "use --quota SIZE"),
             entry("max-snapshots", "--snapshot-entries and --log-tail-entries control Raft log retention"),
             entry("max-wals", "--snapshot-entries and --log-tail-entries control Raft log retention"),
-            entry("max-concurrent-streams", "the limit is derived from the heap size, NODE_AGENT_HEAP; see docs/limits.md"),
+            entry(
+                    "max-concurrent-streams",
+                    "the limit is derived from the heap size, NODE_AGENT_HEAP; see docs/limits.md"),
             entry("max-learners", "use --standbys N"),
             entry("wal-dir", "the Raft log is always stored in the data directory, --data-dir"),
             entry("unsafe-no-fsync", "fsync cannot be disabled; every acknowledged write is durable"),
@@ -37,7 +39,9 @@ public final class EtcdSettings {
             entry("enable-grpc-gateway", ALWAYS),
             entry("auth-token-ttl", "a simple token expires after five idle minutes; for JWT, set ttl in --auth-token"),
             entry("bcrypt-cost", "the cost is fixed at etcd's default, 10"),
-            entry("host-whitelist", "it is not needed; cross-site requests are rejected unless --cors allows their origin"),
+            entry(
+                    "host-whitelist",
+                    "it is not needed; cross-site requests are rejected unless --cors allows their origin"),
             entry("config-file", "use --config FILE"),
             entry("logger", LOG),
             entry("log-outputs", LOG),
@@ -67,6 +71,7 @@ public final class EtcdSettings {
      */
     public static Optional<String> counterpart(String name) {
         String bare = name.split("=", 2)[0].replaceFirst("^-+", "").replaceFirst("^experimental-", "");
-        return Optional.ofNullable(COUNTERPARTS.get(bare)).map(known -> "that is an etcd setting; in Quorlite, " + known);
+        return Optional.ofNullable(COUNTERPARTS.get(bare))
+                .map(known -> "that is an etcd setting; in Quorlite, " + known);
     }
 }

@@ -9,7 +9,8 @@ public enum Key {
     API_VERSION("apiVersion", "", Configuration.API_VERSION, "the version of this file's format"),
     NAME("name", "--name", "", "this node's name, fixed by init or join"),
     DATA_DIR("dataDir", "--data-dir", "", "the node's data directory; valid only in a file given with --config"),
-    LISTEN_CLIENT("listen.client", "--listen-client", "", "the listen addresses of the etcd v3 API, separated by commas"),
+    LISTEN_CLIENT(
+            "listen.client", "--listen-client", "", "the listen addresses of the etcd v3 API, separated by commas"),
     LISTEN_PEER("listen.peer", "--listen-peer", "", "the listen address for Raft traffic"),
     LISTEN_ADMIN("listen.admin", "--listen-admin", "", "the listen address of the admin API, which uses TLS"),
     CORS(
@@ -17,26 +18,56 @@ public enum Key {
             "--cors",
             "",
             "the CORS origins that may use the etcd API, such as https://ui.example.org, or * for all"),
-    ADVERTISE_HOST("advertise.host", "--advertise", "", "the address or host name at which other nodes and clients reach this node"),
+    ADVERTISE_HOST(
+            "advertise.host",
+            "--advertise",
+            "",
+            "the address or host name at which other nodes and clients reach this node"),
     VOTERS("cluster.voters", "--voters", "3", "the target number of voters: 3, 5 or 7"),
-    STANDBYS("cluster.standbys", "--standbys", "3", "the target number of standbys, which can be promoted to replace a voter: 0 to 6"),
-    FAILURE_DOMAIN("cluster.failureDomain", "--failure-domain", "", "this node's failure domain, such as a rack or site"),
-    ELECTION_TIMEOUT("raft.electionTimeout", "--election-timeout", "500ms", "the Raft election timeout; an unresponsive leader is replaced after four to eight times" + " this value"),
-    SNAPSHOT_ENTRIES("raft.snapshotEntries", "--snapshot-entries", "10000", "the number of entries between compactions of the Raft log"),
-    LOG_TAIL_ENTRIES("raft.logTailEntries", "--log-tail-entries", "5000", "the number of entries that a Raft log compaction keeps for lagging nodes"),
+    STANDBYS(
+            "cluster.standbys",
+            "--standbys",
+            "3",
+            "the target number of standbys, which can be promoted to replace a voter: 0 to 6"),
+    FAILURE_DOMAIN(
+            "cluster.failureDomain", "--failure-domain", "", "this node's failure domain, such as a rack or site"),
+    ELECTION_TIMEOUT(
+            "raft.electionTimeout",
+            "--election-timeout",
+            "500ms",
+            "the Raft election timeout; an unresponsive leader is replaced after four to eight times" + " this value"),
+    SNAPSHOT_ENTRIES(
+            "raft.snapshotEntries",
+            "--snapshot-entries",
+            "10000",
+            "the number of entries between compactions of the Raft log"),
+    LOG_TAIL_ENTRIES(
+            "raft.logTailEntries",
+            "--log-tail-entries",
+            "5000",
+            "the number of entries that a Raft log compaction keeps for lagging nodes"),
     WATCH_PROGRESS_INTERVAL(
             "watch.progressInterval",
             "--watch-progress-notify-interval",
             "1m",
             "the interval of progress notifications on idle watches that request them"),
-    QUOTA("storage.quotaBytes", "--quota", "8GiB", "the storage quota for keys and their history, above which writes are rejected"),
+    QUOTA(
+            "storage.quotaBytes",
+            "--quota",
+            "8GiB",
+            "the storage quota for keys and their history, above which writes are rejected"),
     SQL_QUOTA(
             "storage.sqlQuotaBytes",
             "--sql-quota",
             "0",
             "the storage quota for all SQL databases together; 0 means no quota"),
-    MAX_REQUEST_BYTES("requests.maxBytes", "--max-request-bytes", "1.5MiB", "the maximum size of a write request; use the same value on all nodes"),
-    MAX_TXN_OPS("requests.maxTxnOps", "--max-txn-ops", "128", "the maximum number of operations in an etcd transaction"),
+    MAX_REQUEST_BYTES(
+            "requests.maxBytes",
+            "--max-request-bytes",
+            "1.5MiB",
+            "the maximum size of a write request; use the same value on all nodes"),
+    MAX_TXN_OPS(
+            "requests.maxTxnOps", "--max-txn-ops", "128", "the maximum number of operations in an etcd transaction"),
     COMPACTION_MODE(
             "compaction.mode",
             "--auto-compaction-mode",
@@ -46,24 +77,36 @@ public enum Key {
             "compaction.retention",
             "--auto-compaction-retention",
             "0",
-            "the history that automatic compaction keeps, such as 8h or 10000 revisions; 0 disables" + " it, which suits Kubernetes because its API server compacts"),
+            "the history that automatic compaction keeps, such as 8h or 10000 revisions; 0 disables"
+                    + " it, which suits Kubernetes because its API server compacts"),
     BACKUP_SCHEDULE("backup.schedule", "", "on", "whether this node may create scheduled backups: on or off"),
     BACKUP_EVERY("backup.every", "", "12h", "the interval between scheduled backups"),
     BACKUP_KEEP("backup.keep", "", "5", "the number of scheduled backups to keep"),
-    BACKUP_DIRECTORY("backup.directory", "", "", "the directory for scheduled backups; by default 'backups' in the data directory"),
+    BACKUP_DIRECTORY(
+            "backup.directory",
+            "",
+            "",
+            "the directory for scheduled backups; by default 'backups' in the data directory"),
     BACKUP_PASSPHRASE_FILE(
-            "backup.passphraseFile", "", "", "the file whose first line is the passphrase that encrypts scheduled backups"),
+            "backup.passphraseFile",
+            "",
+            "",
+            "the file whose first line is the passphrase that encrypts scheduled backups"),
     AUTH_TOKEN(
             "auth.token",
             "--auth-token",
             "simple",
-            "the type of authentication token: simple, or jwt,sign-method=RS256,priv-key=FILE; use" + " the same value on all nodes"),
+            "the type of authentication token: simple, or jwt,sign-method=RS256,priv-key=FILE; use"
+                    + " the same value on all nodes"),
     TLS_MODE("tls.mode", "", "none", "auto: mutual TLS on every TCP port; none: plaintext, on loopback addresses only"),
     CERTIFICATE_LIFETIME("tls.certificateLifetime", "", "365d", "the validity period of certificates"),
     LOG_LEVEL("log.level", "--log-level", "info", "the log level: error, warn, info, debug or trace"),
     LOG_FORMAT("log.format", "--log-format", "text", "the log format: text, or json for one object per line"),
     TRACING_ENDPOINT(
-            "tracing.endpoint", "", "", "the OTLP/HTTP endpoint for OpenTelemetry traces; tracing is off if it is empty"),
+            "tracing.endpoint",
+            "",
+            "",
+            "the OTLP/HTTP endpoint for OpenTelemetry traces; tracing is off if it is empty"),
     TRACING_SAMPLES(
             "tracing.samplesPerMillion",
             "",

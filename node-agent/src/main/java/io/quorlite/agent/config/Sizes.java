@@ -26,7 +26,8 @@ public final class Sizes {
         if ("B".equals(matcher.group(3))) {
             throw new Refusal(
                     ExitCode.USAGE,
-                    option + ": '" + text + "' is ambiguous (powers of 1000 or of 1024); use " + matcher.group(1) + letter + "iB for powers of 1024, or a number of bytes");
+                    option + ": '" + text + "' is ambiguous (powers of 1000 or of 1024); use " + matcher.group(1)
+                            + letter + "iB for powers of 1024, or a number of bytes");
         }
         int shift = 10 * "KMGT".indexOf(letter) + (letter.isEmpty() ? 0 : 10);
         BigDecimal bytes = new BigDecimal(matcher.group(1)).multiply(BigDecimal.valueOf(1L << shift));

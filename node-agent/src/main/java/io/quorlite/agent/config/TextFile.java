@@ -33,7 +33,9 @@ public final class TextFile {
         }
         try {
             if (Files.size(file) > BYTES_MAX) {
-                throw new Refusal(ExitCode.USAGE, file + " is too large: " + Sizes.words(Files.size(file)) + "; the limit is 1 MiB");
+                throw new Refusal(
+                        ExitCode.USAGE,
+                        file + " is too large: " + Sizes.words(Files.size(file)) + "; the limit is 1 MiB");
             }
             return decode(file.toString(), Files.readAllBytes(file));
         } catch (NoSuchFileException e) {
@@ -82,7 +84,8 @@ public final class TextFile {
         return new Refusal(
                 ExitCode.USAGE,
                 "ENCODING",
-                source + ", line " + line + ": the text starting at '" + rest.lines().findFirst().orElse("") + "' is not valid " + charset.name() + ".",
+                source + ", line " + line + ": the text starting at '"
+                        + rest.lines().findFirst().orElse("") + "' is not valid " + charset.name() + ".",
                 "Save the file as UTF-8, or convert it, for example with iconv -f WINDOWS-1252 -t UTF-8.");
     }
 }

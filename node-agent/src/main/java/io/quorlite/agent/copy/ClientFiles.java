@@ -36,7 +36,9 @@ public record ClientFiles(
                     ExitCode.IDENTITY,
                     "NO_CA",
                     "Cannot verify the certificate of " + address + ": no CA certificate was given.",
-                    "Pass the CA certificate with " + option + "cacert. If the server requires a client certificate, also pass " + option + "cert and " + option + "key");
+                    "Pass the CA certificate with " + option
+                            + "cacert. If the server requires a client certificate, also pass " + option + "cert and "
+                            + option + "key");
         }
         try {
             SslContextBuilder context =
@@ -49,7 +51,8 @@ public record ClientFiles(
             return context.build();
         } catch (GeneralSecurityException | IOException | IllegalArgumentException e) {
             throw new Refusal(
-                    ExitCode.IDENTITY, "cannot load the TLS certificates or key for " + address + ": " + e.getMessage());
+                    ExitCode.IDENTITY,
+                    "cannot load the TLS certificates or key for " + address + ": " + e.getMessage());
         }
     }
 }

@@ -84,7 +84,8 @@ public final class Copier {
             throw new Refusal(
                     ExitCode.CONFLICT,
                     "WRITTEN_TO",
-                    "Another client wrote key " + present.name() + " to " + target.name() + " after the copy began. The copy stopped without overwriting the key.",
+                    "Another client wrote key " + present.name() + " to " + target.name()
+                            + " after the copy began. The copy stopped without overwriting the key.",
                     "");
         }
         if (wanted == null) {

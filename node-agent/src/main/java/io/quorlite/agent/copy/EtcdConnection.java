@@ -84,7 +84,8 @@ public final class EtcdConnection implements AutoCloseable {
                     refusal.exitCode(),
                     refusal.code(),
                     String.valueOf(refusal.getMessage()),
-                    "Check the address, its scheme (http:// or https://), the CA certificate, and whether the" + " server requires a client certificate or a login.");
+                    "Check the address, its scheme (http:// or https://), the CA certificate, and whether the"
+                            + " server requires a client certificate or a login.");
         }
     }
 
@@ -149,7 +150,8 @@ public final class EtcdConnection implements AutoCloseable {
         if (!secure && !address.startsWith(PLAIN)) {
             throw new Refusal(
                     ExitCode.USAGE,
-                    "'" + address + "' is not a valid etcd endpoint: use https://host:2379, http://host:2379 or unix:///path");
+                    "'" + address
+                            + "' is not a valid etcd endpoint: use https://host:2379, http://host:2379 or unix:///path");
         }
         PeerAddress peer;
         try {

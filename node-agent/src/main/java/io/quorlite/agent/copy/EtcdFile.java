@@ -100,7 +100,8 @@ final class EtcdFile implements Source {
                 ExitCode.NO_SPACE,
                 "NO_ROOM",
                 "Cannot sort the keys of " + file + ": " + e.getMessage() + ". Nothing was copied.",
-                "Sorting needs free disk space in /var/tmp equal to the file's size. To use another" + " directory: SQLITE_TMPDIR=/path node-agent import …");
+                "Sorting needs free disk space in /var/tmp equal to the file's size. To use another"
+                        + " directory: SQLITE_TMPDIR=/path node-agent import …");
     }
 
     @Override

@@ -35,19 +35,26 @@ record FailedCall(String address, StatusRuntimeException error) {
         return switch (error.getStatus().getCode()) {
             case UNAVAILABLE ->
                 isOfTls()
-                        ? new Refusal(ExitCode.IDENTITY, "TLS", "TLS connection to " + address + " failed: " + words, "")
+                        ? new Refusal(
+                                ExitCode.IDENTITY, "TLS", "TLS connection to " + address + " failed: " + words, "")
                         : new Refusal(ExitCode.UNREACHABLE, "UNREACHABLE", address + " is not reachable: " + words, "");
-            case DEADLINE_EXCEEDED -> new Refusal(ExitCode.TIMEOUT, "TIMEOUT", "The request to " + address + " timed out", "");
+            case DEADLINE_EXCEEDED ->
+                new Refusal(ExitCode.TIMEOUT, "TIMEOUT", "The request to " + address + " timed out", "");
             case UNAUTHENTICATED, PERMISSION_DENIED ->
                 new Refusal(ExitCode.TOKEN, "NOT_ALLOWED", address + " denied access: " + words, "");
             case RESOURCE_EXHAUSTED ->
-                new Refusal(ExitCode.NO_SPACE, "NO_SPACE", address + " rejected the request because a resource limit was reached: " + words, "");
+                new Refusal(
+                        ExitCode.NO_SPACE,
+                        "NO_SPACE",
+                        address + " rejected the request because a resource limit was reached: " + words,
+                        "");
             case OUT_OF_RANGE ->
                 new Refusal(
                         ExitCode.CORRUPTION,
                         "COMPACTED",
                         address + " compacted the revision that was being read: " + words,
-                        "Kubernetes API servers compact every five minutes. Stop them, then run the command again" + " to resume the copy.");
+                        "Kubernetes API servers compact every five minutes. Stop them, then run the command again"
+                                + " to resume the copy.");
             default -> new Refusal(ExitCode.INTERNAL_ERROR, address + ": " + words);
         };
     }

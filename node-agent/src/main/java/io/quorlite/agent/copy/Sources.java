@@ -15,7 +15,8 @@ import java.util.Arrays;
 public final class Sources {
     private static final byte[] SQLITE = "SQLite format 3\0".getBytes(StandardCharsets.US_ASCII);
 
-    private static final String FORMS = "The source must be a running etcd, kine or k8s-dqlite (https://host:2379," + " unix:///path/kine.sock:12379), an etcd snapshot file, or kine's SQLite file.";
+    private static final String FORMS = "The source must be a running etcd, kine or k8s-dqlite (https://host:2379,"
+            + " unix:///path/kine.sock:12379), an etcd snapshot file, or kine's SQLite file.";
 
     private Sources() {}
 
@@ -36,7 +37,8 @@ public final class Sources {
                     ExitCode.USAGE,
                     "NO_SOURCE",
                     Files.isDirectory(file)
-                            ? from + " is a directory. To read a data directory, give the endpoint of the server that uses it."
+                            ? from
+                                    + " is a directory. To read a data directory, give the endpoint of the server that uses it."
                             : "There is no file " + from + ".",
                     FORMS);
         }

@@ -78,7 +78,8 @@ public final class Target implements AutoCloseable {
             etcd.close();
             throw new Refusal(
                     ExitCode.USAGE,
-                    "Cannot copy to " + etcd.name() + ": kine implements only part of the etcd API, so the target must be etcd");
+                    "Cannot copy to " + etcd.name()
+                            + ": kine implements only part of the etcd API, so the target must be etcd");
         }
     }
 
@@ -140,7 +141,8 @@ public final class Target implements AutoCloseable {
         return new Refusal(
                 ExitCode.CONFLICT,
                 "NOT_EMPTY",
-                "Refused: the target must be empty, but " + etcd.name() + " already has keys (" + some.getCount() + " in total, such as " + Entry.text(some.getKvs(0).getKey()) + "). Nothing was changed.",
+                "Refused: the target must be empty, but " + etcd.name() + " already has keys (" + some.getCount()
+                        + " in total, such as " + Entry.text(some.getKvs(0).getKey()) + "). Nothing was changed.",
                 otherwise);
     }
 
@@ -167,7 +169,10 @@ public final class Target implements AutoCloseable {
         }
         if (mark == null) {
             throw new Refusal(
-                    ExitCode.CONFLICT, "NOT_EMPTY", "Cannot start the copy: another client has begun writing to " + etcd.name() + ".", "");
+                    ExitCode.CONFLICT,
+                    "NOT_EMPTY",
+                    "Cannot start the copy: another client has begun writing to " + etcd.name() + ".",
+                    "");
         }
         String[] words = mark.getValue().toStringUtf8().split(" ", -1);
         boolean first = words.length > 1 && words[1].equals("0") && mark.getVersion() == 1;

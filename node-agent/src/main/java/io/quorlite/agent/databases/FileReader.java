@@ -64,7 +64,8 @@ final class FileReader {
             throw new Refusal(
                     ExitCode.NO_SPACE,
                     "NO_ROOM",
-                    "Not enough free disk space for a temporary copy of " + file + " (" + bytes + " bytes). The file is copied first because applications may write to it.",
+                    "Not enough free disk space for a temporary copy of " + file + " (" + bytes
+                            + " bytes). The file is copied first because applications may write to it.",
                     "Set SQLITE_TMPDIR to a directory with more free space.");
         }
     }
@@ -90,7 +91,8 @@ final class FileReader {
             // The driver reports a failure to open the file but not later failures, which leave the copy empty.
             if (code != SQLiteErrorCode.SQLITE_OK.code || pages > 0 && pages(copy) == 0) {
                 throw new SQLException(
-                        "making a temporary copy failed; an application may be writing to the file continuously," + " or the disk may be full");
+                        "making a temporary copy failed; an application may be writing to the file continuously,"
+                                + " or the disk may be full");
             }
             whole = true;
             return copy;

@@ -61,7 +61,8 @@ public final class SqliteFile implements AutoCloseable {
      */
     public static SqliteFile open(Path file, LongPredicate room) {
         if (!Files.isRegularFile(file)) {
-            throw new Refusal(ExitCode.USAGE, "NO_FILE", "File " + file + " does not exist or is not a regular file.", "");
+            throw new Refusal(
+                    ExitCode.USAGE, "NO_FILE", "File " + file + " does not exist or is not a regular file.", "");
         }
         SqliteFile opened = null;
         boolean sound = false;
@@ -99,8 +100,10 @@ public final class SqliteFile implements AutoCloseable {
             throw new Refusal(
                     ExitCode.CORRUPTION,
                     "FOREIGN_KEYS",
-                    "Table " + table + " in " + file + " violates a foreign key: some rows reference rows that do not exist.",
-                    "Cluster databases enforce foreign keys. List the rows with 'PRAGMA foreign_key_check'," + " then delete or fix them, in a copy of the file if necessary.");
+                    "Table " + table + " in " + file
+                            + " violates a foreign key: some rows reference rows that do not exist.",
+                    "Cluster databases enforce foreign keys. List the rows with 'PRAGMA foreign_key_check',"
+                            + " then delete or fix them, in a copy of the file if necessary.");
         }
     }
 
@@ -218,7 +221,9 @@ public final class SqliteFile implements AutoCloseable {
             throw new Refusal(
                     ExitCode.USAGE,
                     "NO_CONTENT",
-                    "Table " + name + " is a contentless full-text index and cannot be copied, because it does not store the" + " indexed text.",
+                    "Table " + name
+                            + " is a contentless full-text index and cannot be copied, because it does not store the"
+                            + " indexed text.",
                     "Drop the table in a copy of the file, import that copy, and recreate the table in the database.");
         }
         return true;

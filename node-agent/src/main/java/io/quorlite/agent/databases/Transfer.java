@@ -159,7 +159,8 @@ public final class Transfer implements AutoCloseable {
             throw new Refusal(
                     ExitCode.USAGE,
                     "TOO_LARGE",
-                    "Row " + number + " of table " + table.name() + " is too large: " + bytes + " bytes, and the limit is " + ROW_BYTES_MAX + ".",
+                    "Row " + number + " of table " + table.name() + " is too large: " + bytes
+                            + " bytes, and the limit is " + ROW_BYTES_MAX + ".",
                     "Store large values outside the database, or split them across several rows.");
         }
     }

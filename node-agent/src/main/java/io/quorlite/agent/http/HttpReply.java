@@ -219,7 +219,8 @@ public record HttpReply(int status, String body) {
             return new HttpReply(status, "");
         }
         if (length < 0 || length > BODY_BYTES_MAX) {
-            throw new IOException("the response's Content-Length is missing or exceeds " + BODY_BYTES_MAX + " bytes: " + length);
+            throw new IOException(
+                    "the response's Content-Length is missing or exceeds " + BODY_BYTES_MAX + " bytes: " + length);
         }
         byte[] body = in.readNBytes((int) length);
         if (body.length < length) {
@@ -235,7 +236,9 @@ public record HttpReply(int status, String body) {
             int next = in.read();
             if (next < 0 || head.size() > HEAD_BYTES_MAX) {
                 throw new EOFException(
-                        head.size() == 0 ? "connection closed without a response" : "the response headers are truncated or too long");
+                        head.size() == 0
+                                ? "connection closed without a response"
+                                : "the response headers are truncated or too long");
             }
             head.write(next);
             if (head.size() <= START.length() && next != START.charAt(head.size() - 1)) {

@@ -27,7 +27,8 @@ final class TarWriter implements AutoCloseable {
 
     private byte[] header(String name, int length) {
         if (name.length() > NAME_LENGTH_MAX) {
-            throw new IllegalArgumentException("the tar entry name is longer than " + NAME_LENGTH_MAX + " characters: " + name);
+            throw new IllegalArgumentException(
+                    "the tar entry name is longer than " + NAME_LENGTH_MAX + " characters: " + name);
         }
         byte[] header = new byte[BLOCK];
         put(header, 0, name);

@@ -1,6 +1,5 @@
 package io.quorlite.agent.join;
 
-import io.quorlite.agent.refusal.Suggestion;
 import io.quorlite.agent.join.JoinGrant.Peer;
 import io.quorlite.agent.pki.AuthorityRecords;
 import io.quorlite.agent.pki.AuthorityRecords.Issue;
@@ -13,6 +12,7 @@ import io.quorlite.agent.pki.Revocations;
 import io.quorlite.agent.pki.SealingKeys;
 import io.quorlite.agent.refusal.ExitCode;
 import io.quorlite.agent.refusal.Refusal;
+import io.quorlite.agent.refusal.Suggestion;
 import io.quorlite.datastore.ClusterMembers;
 import io.quorlite.datastore.SystemRecords;
 import io.quorlite.members.ClusterVersion;
@@ -117,7 +117,10 @@ public final class Admissions {
         long nowNanos = System.nanoTime();
         if (guesses.isExceeded(from, nowNanos)) {
             throw new Refusal(
-                    ExitCode.TOKEN, "TOO_MANY_TRIES", "Too many invalid join tokens from " + from + ". Wait a second, then retry.", "");
+                    ExitCode.TOKEN,
+                    "TOO_MANY_TRIES",
+                    "Too many invalid join tokens from " + from + ". Wait a second, then retry.",
+                    "");
         }
         CheckedRequest checked = CheckedRequest.of(request);
         Commits.get(records.sync());
@@ -128,7 +131,11 @@ public final class Admissions {
                 return grant;
             }
         }
-        throw new Refusal(ExitCode.TIMEOUT, "BUSY", "Too many nodes are joining at the same time; nothing was changed.", "Retry the join.");
+        throw new Refusal(
+                ExitCode.TIMEOUT,
+                "BUSY",
+                "Too many nodes are joining at the same time; nothing was changed.",
+                "Retry the join.");
     }
 
     private void requireLeading() {

@@ -54,6 +54,10 @@ public final class AttributeRecords {
                 return;
             }
         }
-        throw new Refusal(ExitCode.CONFLICT, "BUSY", "Cannot update the node's attributes because of repeated concurrent changes; try again.", "");
+        throw new Refusal(
+                ExitCode.CONFLICT,
+                "BUSY",
+                "Cannot update the node's attributes because of repeated concurrent changes; try again.",
+                "");
     }
 }

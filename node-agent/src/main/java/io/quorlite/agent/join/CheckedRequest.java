@@ -82,8 +82,7 @@ record CheckedRequest(
                     request.diskFreeBytes(),
                     1000L * Math.max(1, Math.min(request.timeoutSeconds(), TIMEOUT_SECONDS_MAX)));
         } catch (IllegalArgumentException | CertificateException e) {
-            throw new Refusal(
-                    ExitCode.USAGE, "BAD_REQUEST", "The join request is malformed: " + e.getMessage(), "");
+            throw new Refusal(ExitCode.USAGE, "BAD_REQUEST", "The join request is malformed: " + e.getMessage(), "");
         }
     }
 
@@ -97,7 +96,8 @@ record CheckedRequest(
     private static String text(String field, @Nullable String value) {
         String given = given(field, value);
         if (given.length() > TEXT_LENGTH_MAX || given.chars().anyMatch(c -> c <= ' ')) {
-            throw new IllegalArgumentException(field + " is longer than " + TEXT_LENGTH_MAX + " characters or contains whitespace");
+            throw new IllegalArgumentException(
+                    field + " is longer than " + TEXT_LENGTH_MAX + " characters or contains whitespace");
         }
         return given;
     }
@@ -105,7 +105,8 @@ record CheckedRequest(
     /** Validates that a failure domain is a single short line, because attributes are stored one per line. */
     private static String line(String value) {
         if (value.length() > TEXT_LENGTH_MAX || value.chars().anyMatch(c -> c < ' ')) {
-            throw new IllegalArgumentException("failureDomain is longer than " + TEXT_LENGTH_MAX + " characters or contains control characters");
+            throw new IllegalArgumentException(
+                    "failureDomain is longer than " + TEXT_LENGTH_MAX + " characters or contains control characters");
         }
         return value;
     }

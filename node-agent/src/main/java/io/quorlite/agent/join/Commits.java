@@ -61,7 +61,8 @@ final class Commits {
         return new Refusal(
                 ExitCode.TIMEOUT,
                 "OUTCOME_UNKNOWN",
-                "The request timed out and its outcome is unknown: the cluster may have applied it, or" + " may still apply it.",
+                "The request timed out and its outcome is unknown: the cluster may have applied it, or"
+                        + " may still apply it.",
                 "It is safe to run the same command again.");
     }
 }

@@ -1,10 +1,10 @@
 package io.quorlite.agent.join;
 
-import io.quorlite.agent.refusal.Suggestion;
 import io.quorlite.agent.http.Connections;
 import io.quorlite.agent.pki.SpkiPin;
 import io.quorlite.agent.refusal.ExitCode;
 import io.quorlite.agent.refusal.Refusal;
+import io.quorlite.agent.refusal.Suggestion;
 import io.quorlite.agent.token.JoinToken;
 import io.quorlite.replication.PeerAddress;
 import java.io.EOFException;
@@ -159,7 +159,9 @@ final class Endpoints {
             return new Refusal(
                     ExitCode.IDENTITY,
                     "WRONG_CA",
-                    endpoint + " presented CA " + trust.presented().get().brief() + ", but the token expects " + pins.stream().map(SpkiPin::brief).collect(Collectors.joining(" or ")) + ". The connection may have been intercepted, or the cluster CA was replaced. Nothing was sent.",
+                    endpoint + " presented CA " + trust.presented().get().brief() + ", but the token expects "
+                            + pins.stream().map(SpkiPin::brief).collect(Collectors.joining(" or "))
+                            + ". The connection may have been intercepted, or the cluster CA was replaced. Nothing was sent.",
                     "If the CA was replaced, create a new token: " + Suggestion.on("a member", "add-node"));
         }
         if (trust.presented().isPresent() && !isBroken(failure)) {

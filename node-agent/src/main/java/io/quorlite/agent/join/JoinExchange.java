@@ -1,12 +1,12 @@
 package io.quorlite.agent.join;
 
-import io.quorlite.agent.refusal.Suggestion;
 import io.quorlite.agent.http.Connections;
 import io.quorlite.agent.http.HttpReply;
 import io.quorlite.agent.http.Json;
 import io.quorlite.agent.join.Endpoints.Connected;
 import io.quorlite.agent.refusal.ExitCode;
 import io.quorlite.agent.refusal.Refusal;
+import io.quorlite.agent.refusal.Suggestion;
 import io.quorlite.agent.token.JoinToken;
 import io.quorlite.replication.PeerAddress;
 import java.io.IOException;
@@ -93,8 +93,10 @@ public final class JoinExchange {
         return Optional.of(new Refusal(
                 ExitCode.TOKEN,
                 "TOKEN_EXPIRED",
-                "Token " + token.id() + " expired " + Spans.text(Duration.between(token.expires(), now)) + " ago. Create a new one: " + Suggestion.on("a member", "add-node"),
-                "No member was reachable, so the expiry was checked against this host's clock, which reads " + now.truncatedTo(ChronoUnit.SECONDS) + "."));
+                "Token " + token.id() + " expired " + Spans.text(Duration.between(token.expires(), now))
+                        + " ago. Create a new one: " + Suggestion.on("a member", "add-node"),
+                "No member was reachable, so the expiry was checked against this host's clock, which reads "
+                        + now.truncatedTo(ChronoUnit.SECONDS) + "."));
     }
 
     private JoinGrant askOnce(Requests requests, Duration timeout) {
@@ -112,7 +114,8 @@ public final class JoinExchange {
         return new Refusal(
                 ExitCode.TIMEOUT,
                 "OUTCOME_UNKNOWN",
-                "The connection was lost before the cluster responded (" + reason + "); this node may already have been admitted.",
+                "The connection was lost before the cluster responded (" + reason
+                        + "); this node may already have been admitted.",
                 "Run the same command again: this node can reuse the token for 10 minutes.");
     }
 

@@ -59,7 +59,8 @@ final class PinnedTrust extends X509ExtendedTrustManager {
                 .filter(certificate -> pins.contains(SpkiPin.of(certificate)))
                 .toList();
         if (authorities.isEmpty()) {
-            throw new CertificateException("no certificate in the server's chain matches a CA pinned in the join token");
+            throw new CertificateException(
+                    "no certificate in the server's chain matches a CA pinned in the join token");
         }
         pinned = true;
         requireNode(chain[0]);
@@ -71,10 +72,13 @@ final class PinnedTrust extends X509ExtendedTrustManager {
     private void requireNode(X509Certificate certificate) throws CertificateException {
         LeafIdentity holder = LeafIdentity.of(certificate).orElse(null);
         if (holder == null || holder.role() != CertificateRole.NODE) {
-            throw new CertificateException("the certificate belongs to " + certificate.getSubjectX500Principal().getName() + ", which is not a cluster node");
+            throw new CertificateException("the certificate belongs to "
+                    + certificate.getSubjectX500Principal().getName() + ", which is not a cluster node");
         }
         if (clusterId != 0 && holder.clusterId() != clusterId) {
-            throw new CertificateException("the certificate belongs to a node of cluster " + LeafIdentity.hex(holder.clusterId()) + ", but the token is for cluster " + LeafIdentity.hex(clusterId));
+            throw new CertificateException(
+                    "the certificate belongs to a node of cluster " + LeafIdentity.hex(holder.clusterId())
+                            + ", but the token is for cluster " + LeafIdentity.hex(clusterId));
         }
     }
 

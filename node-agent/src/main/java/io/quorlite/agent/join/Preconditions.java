@@ -1,8 +1,8 @@
 package io.quorlite.agent.join;
 
-import io.quorlite.agent.refusal.Suggestion;
 import io.quorlite.agent.refusal.ExitCode;
 import io.quorlite.agent.refusal.Refusal;
+import io.quorlite.agent.refusal.Suggestion;
 import io.quorlite.datastore.ClusterMembers;
 import io.quorlite.datastore.SystemRecords;
 import io.quorlite.members.ClusterVersion;
@@ -101,7 +101,8 @@ final class Preconditions {
             throw new Refusal(
                     ExitCode.TOKEN,
                     "TOKEN_NAME",
-                    "Token " + token.id() + " is restricted to the node name " + token.name() + ", but this node is named " + request.name() + ".",
+                    "Token " + token.id() + " is restricted to the node name " + token.name()
+                            + ", but this node is named " + request.name() + ".",
                     "Join with --name " + token.name());
         }
     }
@@ -128,7 +129,8 @@ final class Preconditions {
             throw new Refusal(
                     ExitCode.VERSION_SKEW,
                     "VERSION_SKEW",
-                    "Version " + theirs + " cannot join a cluster of version " + version + ": versions may differ by at most one minor version.",
+                    "Version " + theirs + " cannot join a cluster of version " + version
+                            + ": versions may differ by at most one minor version.",
                     "Install node-agent " + version + " on this host.");
         }
         Release cluster = clusterVersion.current();
@@ -139,7 +141,10 @@ final class Preconditions {
             throw new Refusal(
                     ExitCode.VERSION_SKEW,
                     "VERSION_SKEW",
-                    "Version " + theirs + " cannot join a cluster of version " + cluster + (minors < 0 ? ": the cluster's upgrade has been finalized." : ": the cluster's upgrade has not been finalized yet."),
+                    "Version " + theirs + " cannot join a cluster of version " + cluster
+                            + (minors < 0
+                                    ? ": the cluster's upgrade has been finalized."
+                                    : ": the cluster's upgrade has not been finalized yet."),
                     minors < 0
                             ? "Install node-agent " + version + " on this host."
                             : "Finalize the upgrade first: " + Suggestion.on("a member", "upgrade finalize"));
@@ -161,7 +166,8 @@ final class Preconditions {
 
     private static void requireOther(CheckedRequest request, String name, String address, String whose) {
         String hint = whose.equals("a member")
-                ? "Choose another name or address. If that member is permanently gone, remove it first: " + Suggestion.on("a member", "remove-node " + name)
+                ? "Choose another name or address. If that member is permanently gone, remove it first: "
+                        + Suggestion.on("a member", "remove-node " + name)
                 : "Choose another name or address, or wait until the other node's join has completed or timed out.";
         if (name.equals(request.name())) {
             throw new Refusal(
@@ -211,7 +217,9 @@ final class Preconditions {
             throw new Refusal(
                     ExitCode.PREFLIGHT,
                     "CLOCK_SKEW",
-                    "This host's clock is " + Spans.text(Duration.ofMillis(Math.abs(ahead))) + (ahead > 0 ? " ahead of" : " behind") + " the cluster's. The limit is 5 s, because certificates and leases depend on the clock.",
+                    "This host's clock is " + Spans.text(Duration.ofMillis(Math.abs(ahead)))
+                            + (ahead > 0 ? " ahead of" : " behind")
+                            + " the cluster's. The limit is 5 s, because certificates and leases depend on the clock.",
                     "Correct the clock, for example with chrony or systemd-timesyncd, then join again.");
         }
     }
@@ -222,7 +230,9 @@ final class Preconditions {
             throw new Refusal(
                     ExitCode.NO_SPACE,
                     "NO_DISK_SPACE",
-                    "The cluster's data needs " + (needed >> 20) + " MiB, but the disk of this host's data directory has only " + (freeBytes >> 20) + " MiB free.",
+                    "The cluster's data needs " + (needed >> 20)
+                            + " MiB, but the disk of this host's data directory has only " + (freeBytes >> 20)
+                            + " MiB free.",
                     "Free disk space, or choose another directory with --data-dir.");
         }
     }

@@ -87,16 +87,21 @@ public final class Tokens {
 
         public Wish {
             if (ttl.compareTo(Duration.ofSeconds(1)) < 0 || ttl.compareTo(TTL_MAX) > 0) {
-                throw new Refusal(ExitCode.USAGE, "A token's TTL must be between 1 second and " + TTL_MAX.toDays() + " days.");
+                throw new Refusal(
+                        ExitCode.USAGE, "A token's TTL must be between 1 second and " + TTL_MAX.toDays() + " days.");
             }
             if (uses < 1 || uses > USES_MAX) {
-                throw new Refusal(ExitCode.USAGE, "A token's number of uses must be between 1 and " + USES_MAX + ", not " + uses + ".");
+                throw new Refusal(
+                        ExitCode.USAGE,
+                        "A token's number of uses must be between 1 and " + USES_MAX + ", not " + uses + ".");
             }
             if (name != null) {
                 LeafIdentity.requireName("--name", name);
             }
             if (description.length() > TEXT_LENGTH_MAX || createdBy.length() > TEXT_LENGTH_MAX) {
-                throw new Refusal(ExitCode.USAGE, "A token's description must be at most " + TEXT_LENGTH_MAX + " characters long.");
+                throw new Refusal(
+                        ExitCode.USAGE,
+                        "A token's description must be at most " + TEXT_LENGTH_MAX + " characters long.");
             }
         }
     }
@@ -121,7 +126,8 @@ public final class Tokens {
                     ExitCode.CONFLICT,
                     "TOO_MANY_TOKENS",
                     "The cluster has reached its limit of " + TOKENS_MAX + " join tokens.",
-                    "A token counts until " + REMEMBERED.toDays() + " days after it expires. To list the tokens: node-agent token list");
+                    "A token counts until " + REMEMBERED.toDays()
+                            + " days after it expires. To list the tokens: node-agent token list");
         }
         for (int attempt = 0; attempt < 5; attempt++) { // IDs are short, so a collision is possible
             JoinToken token = draw(wish, endpoints, now);
@@ -224,7 +230,10 @@ public final class Tokens {
 
     private static Refusal unknown(TokenId id) {
         return new Refusal(
-                ExitCode.CONFLICT, "TOKEN_NOT_FOUND", "There is no token " + id + ".", "To list the tokens: node-agent token list");
+                ExitCode.CONFLICT,
+                "TOKEN_NOT_FOUND",
+                "There is no token " + id + ".",
+                "To list the tokens: node-agent token list");
     }
 
     /** A decoded token together with the system record that it was read from, for conditional updates. */

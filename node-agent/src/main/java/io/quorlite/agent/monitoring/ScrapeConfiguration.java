@@ -43,16 +43,16 @@ public record ScrapeConfiguration(
     public String text(String rules) {
         StringBuilder text = new StringBuilder("# " + ExportedFile.MARK + "\n")
                 .append("# To start a new Prometheus: prometheus --config.file=THIS_FILE\n")
-                .append(
-                        "# For an existing Prometheus: copy the scrape job and the rule_files entry into its" + " configuration.\n")
+                .append("# For an existing Prometheus: copy the scrape job and the rule_files entry into its"
+                        + " configuration.\n")
                 .append("global: {scrape_interval: 15s, evaluation_interval: 15s}\n")
                 .append("rule_files: [" + quoted(rules) + "]\n")
                 .append("scrape_configs:\n")
                 .append("  - job_name: " + quoted(job()) + "\n");
         if (tls != null) {
             text.append("    scheme: https\n")
-                    .append(
-                            "    # The Prometheus user must be able to read these files. The key grants admin access" + " to the cluster.\n")
+                    .append("    # The Prometheus user must be able to read these files. The key grants admin access"
+                            + " to the cluster.\n")
                     .append("    tls_config:\n")
                     .append("      ca_file: " + quoted(tls.authority()) + "\n")
                     .append("      cert_file: " + quoted(tls.certificate()) + "\n")

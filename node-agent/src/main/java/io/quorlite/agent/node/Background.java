@@ -215,7 +215,8 @@ public final class Background {
         throw new Refusal(
                 ExitCode.TIMEOUT,
                 "TIMEOUT",
-                "The node is not ready after " + limit.toSeconds() + " s: " + last + ". Startup continues in the background.",
+                "The node is not ready after " + limit.toSeconds() + " s: " + last
+                        + ". Startup continues in the background.",
                 "Log: " + log + "; to check progress: node-agent status --data-dir " + folder.root());
     }
 

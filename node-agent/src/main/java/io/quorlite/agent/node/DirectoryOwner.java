@@ -31,8 +31,10 @@ final class DirectoryOwner {
             throw new Refusal(
                     ExitCode.REFUSED_UNSAFE,
                     "ANOTHERS_NODE",
-                    "Refused: the node in " + folder.root() + " is owned by user " + owner + ". Running it as " + System.getProperty("user.name") + " would create files that the owner cannot open.",
-                    "Run the command as " + owner + ", for example: sudo -u " + owner + " node-agent start --data-dir " + folder.root());
+                    "Refused: the node in " + folder.root() + " is owned by user " + owner + ". Running it as "
+                            + System.getProperty("user.name") + " would create files that the owner cannot open.",
+                    "Run the command as " + owner + ", for example: sudo -u " + owner + " node-agent start --data-dir "
+                            + folder.root());
         }
     }
 

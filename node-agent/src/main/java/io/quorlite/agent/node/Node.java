@@ -141,8 +141,7 @@ final class Node implements AutoCloseable {
         ActivityLog activity = opening(
                 parts, ActivityLog.start(settings.name(), store, server.calls(), certificates(store, security)));
         BackupRoute backups = new BackupRoute(
-                store,
-                () -> activity.note(Event.Kind.BACKUP, "manual backup created on " + settings.name()));
+                store, () -> activity.note(Event.Kind.BACKUP, "manual backup created on " + settings.name()));
         Routes routes = AdminRoutes.create(local, status, running, server, secured)
                 .add("POST", BackupRoute.PATH, Access.OPERATE, backups::create)
                 .add("POST", BackupRoute.ETCD_PATH, Access.OPERATE, backups::createForEtcd)

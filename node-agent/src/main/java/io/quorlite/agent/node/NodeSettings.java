@@ -102,7 +102,9 @@ public record NodeSettings(
         List<NamedPeer> peers = initialCluster.isBlank() ? List.of() : Addresses.parseCluster(initialCluster);
         if (secured && !peers.isEmpty()) {
             throw new Refusal(
-                    ExitCode.USAGE, "--initial-cluster cannot be used with a node that was set up by init or join; add nodes" + " to its cluster with join");
+                    ExitCode.USAGE,
+                    "--initial-cluster cannot be used with a node that was set up by init or join; add nodes"
+                            + " to its cluster with join");
         }
         String host = config.text(Key.ADVERTISE_HOST, () -> "127.0.0.1");
         return new NodeSettings(
@@ -149,7 +151,8 @@ public record NodeSettings(
                 .findFirst()
                 .orElseThrow(() -> new Refusal(
                         ExitCode.USAGE,
-                        "--name " + name + " is not in --initial-cluster " + initialCluster + ": the list must include this node's own name"));
+                        "--name " + name + " is not in --initial-cluster " + initialCluster
+                                + ": the list must include this node's own name"));
         String own = config.text(Key.LISTEN_PEER);
         return checked(config, Key.LISTEN_PEER, own.isEmpty() ? self.address().toString() : own);
     }
@@ -176,7 +179,8 @@ public record NodeSettings(
         List<String> origins = config.texts(Key.CORS);
         for (String origin : origins) {
             if (!ORIGIN.matcher(origin).matches()) {
-                throw config.wrong(Key.CORS, "must be an origin such as https://ui.example.org, or *, not '" + origin + "'");
+                throw config.wrong(
+                        Key.CORS, "must be an origin such as https://ui.example.org, or *, not '" + origin + "'");
             }
         }
         return Set.copyOf(origins);
@@ -194,7 +198,8 @@ public record NodeSettings(
         Duration interval = config.duration(Key.WATCH_PROGRESS_INTERVAL);
         if (interval.compareTo(Duration.ofMillis(100)) < 0 || interval.compareTo(Duration.ofDays(1)) > 0) {
             throw config.wrong(
-                    Key.WATCH_PROGRESS_INTERVAL, "must be 100ms to 1d, not " + config.text(Key.WATCH_PROGRESS_INTERVAL));
+                    Key.WATCH_PROGRESS_INTERVAL,
+                    "must be 100ms to 1d, not " + config.text(Key.WATCH_PROGRESS_INTERVAL));
         }
         return interval;
     }
@@ -215,7 +220,8 @@ public record NodeSettings(
     private static int requestBytesMax(Configuration config) {
         long bytes = config.size(Key.MAX_REQUEST_BYTES);
         if (bytes < REQUEST_BYTES_LEAST || bytes > REQUEST_BYTES_MOST) {
-            throw config.wrong(Key.MAX_REQUEST_BYTES, "must be 64KiB to 10MiB, not " + config.text(Key.MAX_REQUEST_BYTES));
+            throw config.wrong(
+                    Key.MAX_REQUEST_BYTES, "must be 64KiB to 10MiB, not " + config.text(Key.MAX_REQUEST_BYTES));
         }
         return (int) bytes;
     }

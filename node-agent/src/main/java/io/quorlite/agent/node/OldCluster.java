@@ -1,12 +1,12 @@
 package io.quorlite.agent.node;
 
-import io.quorlite.agent.refusal.Suggestion;
 import io.quorlite.agent.config.DataFolder;
 import io.quorlite.agent.http.Json;
 import io.quorlite.agent.node.Succession.Successor;
 import io.quorlite.agent.pki.LeafIdentity;
 import io.quorlite.agent.refusal.ExitCode;
 import io.quorlite.agent.refusal.Refusal;
+import io.quorlite.agent.refusal.Suggestion;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.files.DurableFile;
 import io.quorlite.replication.MemberProgress;
@@ -100,7 +100,13 @@ final class OldCluster implements AutoCloseable {
         return new Refusal(
                 ExitCode.CONFLICT,
                 "CLUSTER_OVER",
-                "Cluster " + ended.clusterId() + " was replaced: 'recover force-single' turned " + successor.name() + " (" + successor.address() + ") into the new cluster " + successor.clusterId() + ". This node will not run with the old cluster's data, which is left unchanged. To join" + " the new cluster, get a token: " + Suggestion.on(successor.name(), "add-node") + "; then run on this host: node-agent join --reset <token> --data-dir " + folder.root() + ". To keep the old cluster instead, stop " + successor.name() + " permanently and delete " + folder.root().resolve(MARKER),
+                "Cluster " + ended.clusterId() + " was replaced: 'recover force-single' turned " + successor.name()
+                        + " (" + successor.address() + ") into the new cluster " + successor.clusterId()
+                        + ". This node will not run with the old cluster's data, which is left unchanged. To join"
+                        + " the new cluster, get a token: " + Suggestion.on(successor.name(), "add-node")
+                        + "; then run on this host: node-agent join --reset <token> --data-dir " + folder.root()
+                        + ". To keep the old cluster instead, stop " + successor.name() + " permanently and delete "
+                        + folder.root().resolve(MARKER),
                 "");
     }
 
@@ -159,7 +165,10 @@ final class OldCluster implements AutoCloseable {
         succession
                 .besides(now)
                 .ifPresent(other -> LOG.error(
-                        "split brain: 'recover force-single' turned {} ({}) into the new cluster {}, but this" + " cluster still has a leader and accepts writes. Keep only one of them: either run" + " node-agent remove-node {} --data-dir {}, or stop this cluster's nodes and join them to" + " the new cluster",
+                        "split brain: 'recover force-single' turned {} ({}) into the new cluster {}, but this"
+                                + " cluster still has a leader and accepts writes. Keep only one of them: either run"
+                                + " node-agent remove-node {} --data-dir {}, or stop this cluster's nodes and join them to"
+                                + " the new cluster",
                         other.name(),
                         other.address(),
                         other.clusterId(),

@@ -44,7 +44,9 @@ final class RunFiles implements AutoCloseable {
         if (!owner.equals(System.getProperty("user.name")) || !permissions.equals("rwx------")) {
             throw new Refusal(
                     ExitCode.REFUSED_UNSAFE,
-                    "Refused: the socket directory " + directory + " must be private to the current user, but has owner " + owner + " and mode " + permissions + ". Remove it, or use a shorter --data-dir.");
+                    "Refused: the socket directory " + directory
+                            + " must be private to the current user, but has owner " + owner + " and mode "
+                            + permissions + ". Remove it, or use a shorter --data-dir.");
         }
     }
 

@@ -54,7 +54,8 @@ public final class RunningNode {
         AgentLogging.bound(folder.log());
         DirectoryOwner.another(folder)
                 .ifPresent(owner -> LOG.warn(
-                        "the data directory {} is owned by user {}, who may be unable to open the files that this" + " process writes",
+                        "the data directory {} is owned by user {}, who may be unable to open the files that this"
+                                + " process writes",
                         folder.root(),
                         owner));
         Node node = Node.start(settings, configuration, again);

@@ -71,7 +71,8 @@ final class Security implements AutoCloseable {
                 : null;
         if (data != null && shown != null && !data.equals(shown)) {
             LOG.warn(
-                    "the data belongs to cluster {} but the certificates to cluster {}: moved the" + " certificates to {} and creating new ones",
+                    "the data belongs to cluster {} but the certificates to cluster {}: moved the"
+                            + " certificates to {} and creating new ones",
                     data,
                     shown,
                     directory.setAside());

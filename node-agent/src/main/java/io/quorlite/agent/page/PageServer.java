@@ -139,7 +139,13 @@ public final class PageServer implements AutoCloseable {
             return forbidden("the Host header must be 127.0.0.1, localhost or [::1]");
         }
         if (!exchange.getRequestMethod().equals("GET")) {
-            return Answer.refused(405, new Refusal(ExitCode.USAGE, "METHOD", "the status page is read-only and accepts only GET requests", ""));
+            return Answer.refused(
+                    405,
+                    new Refusal(
+                            ExitCode.USAGE,
+                            "METHOD",
+                            "the status page is read-only and accepts only GET requests",
+                            ""));
         }
         String path = exchange.getRequestURI().getPath();
         if (START.contains(path)) {
@@ -154,7 +160,8 @@ public final class PageServer implements AutoCloseable {
             return Answer.refused(404, new Refusal(ExitCode.USAGE, "NOT_FOUND", "there is no " + path, ""));
         }
         if (!hasKey(exchange)) {
-            return forbidden("the access key is missing or wrong; open the full URL that the running 'ui' command" + " printed, including the part after #");
+            return forbidden("the access key is missing or wrong; open the full URL that the running 'ui' command"
+                    + " printed, including the part after #");
         }
         return Answer.json(node.apply(asked));
     }

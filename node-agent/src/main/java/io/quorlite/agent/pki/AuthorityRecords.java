@@ -81,7 +81,8 @@ public final class AuthorityRecords {
                         kek, Bytes.wrap(Base64.getDecoder().decode(sealedKey)), purpose(SpkiPin.of(own)));
                 return ClusterAuthority.of(own, Pem.privateKey(new String(key, StandardCharsets.UTF_8)));
             } catch (GeneralSecurityException e) {
-                throw new CertificateException("cannot decrypt the CA private key with the key-encryption key in pki/kek", e);
+                throw new CertificateException(
+                        "cannot decrypt the CA private key with the key-encryption key in pki/kek", e);
             }
         }
 

@@ -150,8 +150,8 @@ public final class AuthorityRotation implements AutoCloseable {
         }
         SealingKeys.Next sealing = keys.next(believedMembers());
         if (sealing.shares() == null) {
-            LOG.warn(
-                    "a member runs a version that cannot receive a new key-encryption key, so the new CA's" + " private key is encrypted with the existing one");
+            LOG.warn("a member runs a version that cannot receive a new key-encryption key, so the new CA's"
+                    + " private key is encrypted with the existing one");
         }
         long now = clock.instant().getEpochSecond();
         X509Certificate oldCa = authority(AuthorityRecords.recordName(old)).parsed();
@@ -185,12 +185,13 @@ public final class AuthorityRotation implements AutoCloseable {
     public void undo() throws IOException {
         Waits.get(records.sync(), "reading the cluster metadata");
         SystemRecord found = records.get(RECORD)
-                .orElseThrow(() ->
-                        new IllegalStateException("no CA rotation is in progress; a completed rotation cannot be undone"));
+                .orElseThrow(() -> new IllegalStateException(
+                        "no CA rotation is in progress; a completed rotation cannot be undone"));
         Rotation rotation = RecordJson.read(found, Rotation.class);
         Rotation back = rotation.exchanged();
         if (!Waits.get(records.commit(step(found, back, false)), "reversing the CA rotation")) {
-            throw new IllegalStateException("the CA rotation advanced concurrently and was not reversed; check its status and retry");
+            throw new IllegalStateException(
+                    "the CA rotation advanced concurrently and was not reversed; check its status and retry");
         }
         LOG.info("reversing the CA rotation from {} to {}", rotation.from(), rotation.to());
     }
@@ -268,7 +269,8 @@ public final class AuthorityRotation implements AutoCloseable {
                     new SystemTxn(
                             List.of(new Condition(found.name(), found.version())),
                             List.of(new Change(RECORD, RecordJson.write(trusted)))),
-                    "CA rotation: all members trust the new CA " + rotation.to() + "; clients need new certificate files by " + Instant.ofEpochSecond(trusted.dropAfter()));
+                    "CA rotation: all members trust the new CA " + rotation.to()
+                            + "; clients need new certificate files by " + Instant.ofEpochSecond(trusted.dropAfter()));
         } else if (now < rotation.dropAfter()) {
             LOG.debug("CA rotation: the old CA stays trusted until {}", Instant.ofEpochSecond(rotation.dropAfter()));
         } else if (rotation.phase() == Phase.BELIEVE) {

@@ -49,13 +49,15 @@ public final class CertificateRequests {
      */
     public static PublicKey verifiedKey(byte[] request) throws CertificateException {
         if (request.length > BYTES_MAX) {
-            throw new CertificateException("the certificate signing request has " + request.length + " bytes; the limit is " + BYTES_MAX);
+            throw new CertificateException(
+                    "the certificate signing request has " + request.length + " bytes; the limit is " + BYTES_MAX);
         }
         try {
             JcaPKCS10CertificationRequest parsed = new JcaPKCS10CertificationRequest(request);
             PublicKey key = parsed.getPublicKey();
             if (!(key instanceof ECKey ec) || ec.getParams().getOrder().bitLength() != EC_BITS) {
-                throw new CertificateException("the key in the certificate signing request is not a " + EC_BITS + "-bit EC key");
+                throw new CertificateException(
+                        "the key in the certificate signing request is not a " + EC_BITS + "-bit EC key");
             }
             if (!parsed.isSignatureValid(new JcaContentVerifierProviderBuilder().build(key))) {
                 throw new CertificateException("the certificate signing request has an invalid signature");

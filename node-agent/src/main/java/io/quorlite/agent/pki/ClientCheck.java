@@ -48,7 +48,8 @@ public final class ClientCheck implements CertificateCheck {
         }
         LeafIdentity identity = found.get();
         if (identity.clusterId() != clusterId.getAsLong()) {
-            return "the certificate belongs to cluster " + LeafIdentity.hex(identity.clusterId()) + ", but this is cluster " + LeafIdentity.hex(clusterId.getAsLong());
+            return "the certificate belongs to cluster " + LeafIdentity.hex(identity.clusterId())
+                    + ", but this is cluster " + LeafIdentity.hex(clusterId.getAsLong());
         }
         if (!roles.contains(identity.role())) {
             return "a certificate with the role " + identity.role().word() + " is not authorized on this port";

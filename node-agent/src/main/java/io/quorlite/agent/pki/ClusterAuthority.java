@@ -96,7 +96,9 @@ public final class ClusterAuthority {
         }
         if (now.isBefore(certificate.getNotBefore().toInstant())
                 || now.isAfter(certificate.getNotAfter().toInstant())) {
-            throw new CertificateException(name + " is expired or not yet valid: its validity period is " + certificate.getNotBefore().toInstant() + " to " + certificate.getNotAfter().toInstant());
+            throw new CertificateException(name + " is expired or not yet valid: its validity period is "
+                    + certificate.getNotBefore().toInstant() + " to "
+                    + certificate.getNotAfter().toInstant());
         }
         requireStrong(name, certificate);
         ClusterAuthority authority = new ClusterAuthority(certificate, key);
@@ -109,7 +111,8 @@ public final class ClusterAuthority {
         boolean rsa = key instanceof RSAKey some && some.getModulus().bitLength() >= RSA_BITS_MIN;
         boolean ec = key instanceof ECKey some && some.getParams().getOrder().bitLength() >= EC_BITS_MIN;
         if (!rsa && !ec) {
-            throw new CertificateException(name + " has a weak or unsupported key: use RSA with at least 2048 bits, or EC with at least 256 bits");
+            throw new CertificateException(name
+                    + " has a weak or unsupported key: use RSA with at least 2048 bits, or EC with at least 256 bits");
         }
     }
 

@@ -37,7 +37,9 @@ public final class KeyEncryptionKey {
         try {
             return new KeyEncryptionKey(Base64.getDecoder().decode(text.strip()));
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("invalid key-encryption key: expected 32 bytes in Base64", e); // the message must not include the input
+            throw new IllegalArgumentException(
+                    "invalid key-encryption key: expected 32 bytes in Base64",
+                    e); // the message must not include the input
         }
     }
 

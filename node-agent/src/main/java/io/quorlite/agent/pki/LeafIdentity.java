@@ -34,7 +34,8 @@ public record LeafIdentity(long clusterId, CertificateRole role, long memberId, 
                     "a name must consist of 1 to 64 letters, digits, dots, hyphens or underscores, not '" + name + "'");
         }
         if ((role == CertificateRole.NODE) != (memberId != 0)) {
-            throw new IllegalArgumentException("invalid member ID " + hex(memberId) + " for " + role.word() + " " + name + ": it must be nonzero for a node and zero for other roles");
+            throw new IllegalArgumentException("invalid member ID " + hex(memberId) + " for " + role.word() + " " + name
+                    + ": it must be nonzero for a node and zero for other roles");
         }
     }
 
@@ -49,7 +50,9 @@ public record LeafIdentity(long clusterId, CertificateRole role, long memberId, 
             throw new Refusal(
                     ExitCode.USAGE,
                     "NAME",
-                    source + ": invalid name '" + name + "'. Names are used in certificates and must consist of 1 to 64 ASCII letters, digits," + " dots, hyphens or underscores",
+                    source + ": invalid name '" + name
+                            + "'. Names are used in certificates and must consist of 1 to 64 ASCII letters, digits,"
+                            + " dots, hyphens or underscores",
                     "");
         }
     }

@@ -59,7 +59,8 @@ public final class NodeSecurity implements AutoCloseable {
             security.identity.believe(directory.authorities());
             security.show(directory
                     .credentials(CertificateRole.NODE)
-                    .orElseThrow(() -> new IOException("the node's certificate file was deleted while it was being loaded")));
+                    .orElseThrow(() ->
+                            new IOException("the node's certificate file was deleted while it was being loaded")));
         }
         return security;
     }

@@ -92,13 +92,16 @@ public final class PeerIdentityCheck implements CertificateCheck {
         }
         LeafIdentity identity = found.get();
         if (identity.clusterId() != clusterId.getAsLong()) {
-            return "its certificate belongs to cluster " + LeafIdentity.hex(identity.clusterId()) + ", but this is cluster " + LeafIdentity.hex(clusterId.getAsLong());
+            return "its certificate belongs to cluster " + LeafIdentity.hex(identity.clusterId())
+                    + ", but this is cluster " + LeafIdentity.hex(clusterId.getAsLong());
         }
         if (identity.role() != CertificateRole.NODE) {
-            return "its certificate has the role " + identity.role().word() + ", but peer connections require a node certificate";
+            return "its certificate has the role " + identity.role().word()
+                    + ", but peer connections require a node certificate";
         }
         if (identity.memberId() != memberId) {
-            return "its certificate belongs to member " + LeafIdentity.hex(identity.memberId()) + " (" + identity.name() + "), but it claims to be member " + LeafIdentity.hex(memberId);
+            return "its certificate belongs to member " + LeafIdentity.hex(identity.memberId()) + " (" + identity.name()
+                    + "), but it claims to be member " + LeafIdentity.hex(memberId);
         }
         return denyList.denies(certificate, identity) ? "its certificate was revoked" : null;
     }

@@ -93,7 +93,9 @@ final class Renewal implements AutoCloseable {
     void start() {
         identity.shown().map(Credentials::certificate).filter(this::isOver).ifPresent(certificate -> {
             LOG.warn(
-                    "this node's certificate expired at {}. It is renewed as soon as the cluster has a" + " leader. Until then clients cannot connect; other members still accept the certificate," + " unless their version strictly enforces expiry",
+                    "this node's certificate expired at {}. It is renewed as soon as the cluster has a"
+                            + " leader. Until then clients cannot connect; other members still accept the certificate,"
+                            + " unless their version strictly enforces expiry",
                     certificate.getNotAfter().toInstant());
         });
         lookNow();
@@ -189,7 +191,9 @@ final class Renewal implements AutoCloseable {
         tell(opened);
         List<SystemTxn.Change> forgotten = new Revocations(records, clock).forgotten();
         if (!forgotten.isEmpty()) {
-            Waits.get(records.commit(new SystemTxn(List.of(), forgotten)), "deleting the records of expired certificates");
+            Waits.get(
+                    records.commit(new SystemTxn(List.of(), forgotten)),
+                    "deleting the records of expired certificates");
         }
         if (failure != null) {
             throw failure;
@@ -280,7 +284,9 @@ final class Renewal implements AutoCloseable {
         }
         directory.storeAuthorities(named);
         identity.believe(named);
-        LOG.info("this node now trusts these CAs: {}", named.stream().map(SpkiPin::of).toList());
+        LOG.info(
+                "this node now trusts these CAs: {}",
+                named.stream().map(SpkiPin::of).toList());
     }
 
     private boolean isDue(Credentials credentials) {
@@ -338,7 +344,8 @@ final class Renewal implements AutoCloseable {
         if (end.minus(AUTHORITY_WARNING).isBefore(clock.instant()) && !today.equals(authorityTold)) {
             authorityTold = today;
             LOG.warn(
-                    "the cluster's CA {} at {}, and no certificate is valid after that time; rotate the CA:" + " node-agent certs rotate-ca",
+                    "the cluster's CA {} at {}, and no certificate is valid after that time; rotate the CA:"
+                            + " node-agent certs rotate-ca",
                     end.isBefore(clock.instant()) ? "expired" : "expires",
                     end);
         }

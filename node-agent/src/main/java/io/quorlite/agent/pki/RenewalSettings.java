@@ -28,7 +28,8 @@ public record RenewalSettings(List<String> hosts, Duration lifetime, double rene
             throw new IllegalArgumentException("the certificate lifetime must be at least 10 seconds, not " + lifetime);
         }
         if (hosts.size() > LeafCertificates.HOSTS_MAX) {
-            throw new IllegalArgumentException("a certificate can have at most " + LeafCertificates.HOSTS_MAX + " host names and addresses, not " + hosts.size());
+            throw new IllegalArgumentException("a certificate can have at most " + LeafCertificates.HOSTS_MAX
+                    + " host names and addresses, not " + hosts.size());
         }
     }
 

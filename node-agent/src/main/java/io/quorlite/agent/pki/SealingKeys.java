@@ -47,7 +47,8 @@ public final class SealingKeys {
             Authority authority = RecordJson.read(found, Authority.class);
             if (authority.state() == State.SIGNS) {
                 return find(authority)
-                        .orElseThrow(() -> new CertificateException("cannot decrypt the CA private key with any key-encryption key in pki/kek"));
+                        .orElseThrow(() -> new CertificateException(
+                                "cannot decrypt the CA private key with any key-encryption key in pki/kek"));
             }
         }
         throw new CertificateException("the cluster's CA has not been replicated to this node yet");
@@ -152,7 +153,9 @@ public final class SealingKeys {
             }
         }
         if (!changes.isEmpty()) {
-            Waits.get(records.commit(new SystemTxn(conditions, changes)), "distributing the CAs' key-encryption keys to the members");
+            Waits.get(
+                    records.commit(new SystemTxn(conditions, changes)),
+                    "distributing the CAs' key-encryption keys to the members");
         }
     }
 
@@ -173,7 +176,8 @@ public final class SealingKeys {
                     KeyShare before = known.get(name);
                     shares.put(name, before != null && before.isFor(holder) ? before : KeyShare.of(key, holder));
                 } catch (GeneralSecurityException e) {
-                    throw new IllegalArgumentException("the public key that member " + name + " published is corrupt", e);
+                    throw new IllegalArgumentException(
+                            "the public key that member " + name + " published is corrupt", e);
                 }
             }
         }

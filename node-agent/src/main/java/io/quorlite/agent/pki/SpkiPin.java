@@ -32,7 +32,8 @@ public record SpkiPin(Bytes sha256) {
     /** Parses {@code sha256:} followed by 64 hexadecimal digits. */
     public static SpkiPin parse(String text) {
         if (!text.matches("sha256:[0-9a-fA-F]{64}")) {
-            throw new IllegalArgumentException("invalid CA pin '" + text + "': expected sha256: followed by 64 hexadecimal digits");
+            throw new IllegalArgumentException(
+                    "invalid CA pin '" + text + "': expected sha256: followed by 64 hexadecimal digits");
         }
         return new SpkiPin(Bytes.wrap(HexFormat.of().parseHex(text.substring(PREFIX.length()))));
     }

@@ -21,14 +21,18 @@ public final class Comparison {
                 throw new Refusal(
                         ExitCode.CONFLICT,
                         "OTHER_CLUSTER",
-                        other.name() + " belongs to cluster " + other.clusterId() + ", but this node belongs to cluster " + own.clusterId() + ".",
+                        other.name() + " belongs to cluster " + other.clusterId()
+                                + ", but this node belongs to cluster " + own.clusterId() + ".",
                         "");
             }
             if (!own.reachesAsFarAs(other)) {
                 throw new Refusal(
                         ExitCode.REFUSED_UNSAFE,
                         "NOT_THE_LONGEST_LOG",
-                        "Refused: the Raft log of " + other.name() + " (term " + other.lastTerm() + ", index " + other.lastIndex() + ") is more up to date than that of " + own.name() + " (term " + own.lastTerm() + ", index " + own.lastIndex() + "). Recover on " + other.name() + " instead.",
+                        "Refused: the Raft log of " + other.name() + " (term " + other.lastTerm() + ", index "
+                                + other.lastIndex() + ") is more up to date than that of " + own.name() + " (term "
+                                + own.lastTerm() + ", index " + own.lastIndex() + "). Recover on " + other.name()
+                                + " instead.",
                         "");
             }
         }

@@ -66,7 +66,8 @@ final class CsvImport {
             Path path =
                     file.startsWith("~/") ? Path.of(System.getProperty("user.home"), file.substring(2)) : Path.of(file);
             if (!Files.isRegularFile(path)) {
-                throw new Refusal(ExitCode.USAGE, "NO_FILE", "File " + path + " does not exist or is not a regular file.", "");
+                throw new Refusal(
+                        ExitCode.USAGE, "NO_FILE", "File " + path + " does not exist or is not a regular file.", "");
             }
             return new Wish(path, names.get(1), skip, header);
         }
@@ -228,7 +229,9 @@ final class CsvImport {
                 send(insert, wish);
             }
         }
-        return "Imported " + (count == 1 ? "1 row" : count + " rows") + " into " + wish.table + (shorter == 0 ? "" : ", " + shorter + " of them with fewer cells than columns") + ": " + String.join(", ", columns);
+        return "Imported " + (count == 1 ? "1 row" : count + " rows") + " into " + wish.table
+                + (shorter == 0 ? "" : ", " + shorter + " of them with fewer cells than columns") + ": "
+                + String.join(", ", columns);
     }
 
     private void send(PreparedStatement insert, Wish wish) throws SQLException {
@@ -261,7 +264,8 @@ final class CsvImport {
                     ExitCode.USAGE,
                     "CSV",
                     "The CSV header in line " + header.line() + " has no name for column " + (unnamed + 1) + ".",
-                    "If the header is on a later line, use .import --skip N; if the file has no header, use" + " .import --no-header");
+                    "If the header is on a later line, use .import --skip N; if the file has no header, use"
+                            + " .import --no-header");
         }
         return names;
     }
@@ -285,7 +289,8 @@ final class CsvImport {
                 throw new Refusal(
                         ExitCode.USAGE,
                         "CSV",
-                        "The CSV file has a column '" + CellText.visible(column, false) + "' that does not exist in table " + table + ".",
+                        "The CSV file has a column '" + CellText.visible(column, false)
+                                + "' that does not exist in table " + table + ".",
                         "Columns of " + table + ": " + String.join(", ", known));
             }
         }
@@ -305,7 +310,8 @@ final class CsvImport {
                 throw new Refusal(
                         ExitCode.USAGE,
                         "CSV",
-                        "Line " + row.line() + " of the CSV file has " + cells.size() + " cells, but line " + header + " defines " + columns.size() + (columns.size() == 1 ? " column." : " columns."),
+                        "Line " + row.line() + " of the CSV file has " + cells.size() + " cells, but line " + header
+                                + " defines " + columns.size() + (columns.size() == 1 ? " column." : " columns."),
                         "If title lines precede the header, skip them with .import --skip N");
             }
         }

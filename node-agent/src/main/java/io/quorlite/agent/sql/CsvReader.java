@@ -98,7 +98,8 @@ final class CsvReader {
 
     private static void append(StringBuilder cell, int c, int start) {
         if (cell.length() >= CELL_CHARS_MAX) {
-            throw refusal(start, "a cell is longer than " + CELL_CHARS_MAX + " characters; check for an unclosed quote (\")");
+            throw refusal(
+                    start, "a cell is longer than " + CELL_CHARS_MAX + " characters; check for an unclosed quote (\")");
         }
         cell.append((char) c);
     }

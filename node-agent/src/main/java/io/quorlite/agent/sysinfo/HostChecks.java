@@ -125,7 +125,10 @@ public final class HostChecks {
         int processors = Runtime.getRuntime().availableProcessors();
         return processors >= 2
                 ? Finding.pass("processors", String.valueOf(processors))
-                : Finding.warn("processors", String.valueOf(processors), "use two or more to avoid spurious elections under load");
+                : Finding.warn(
+                        "processors",
+                        String.valueOf(processors),
+                        "use two or more to avoid spurious elections under load");
     }
 
     private static Finding memory() {
@@ -148,7 +151,10 @@ public final class HostChecks {
         long limit = system.getMaxFileDescriptorCount();
         return limit >= FILES_MIN
                 ? Finding.pass("open files", String.valueOf(limit))
-                : Finding.warn("open files", String.valueOf(limit), "each client connection uses one; raise the limit: ulimit -n 65536");
+                : Finding.warn(
+                        "open files",
+                        String.valueOf(limit),
+                        "each client connection uses one; raise the limit: ulimit -n 65536");
     }
 
     private Finding fileSystem() {
@@ -159,13 +165,19 @@ public final class HostChecks {
             return Finding.warn("file system", "unknown", String.valueOf(e.getMessage()));
         }
         if (VOLATILE_FILE_SYSTEMS.contains(type)) {
-            return bad("file system", type, "an in-memory file system loses its data on power loss; put the data directory on a disk");
+            return bad(
+                    "file system",
+                    type,
+                    "an in-memory file system loses its data on power loss; put the data directory on a disk");
         }
         if (NETWORK_FILE_SYSTEMS.contains(type)) {
             return bad("file system", type, "file locking and fsync are unreliable on network file systems");
         }
         return type.equals("overlay")
-                ? Finding.warn("file system", type, "data in a container's writable layer is deleted with the container; use a volume")
+                ? Finding.warn(
+                        "file system",
+                        type,
+                        "data in a container's writable layer is deleted with the container; use a volume")
                 : Finding.pass("file system", type);
     }
 
@@ -239,7 +251,10 @@ public final class HostChecks {
                 || Files.exists(Path.of("/run/ntpd.pid"));
         return synchronised
                 ? Finding.pass("clock", "synchronised")
-                : Finding.warn("clock", "no time sync service found", "certificate validation needs clocks that agree within minutes");
+                : Finding.warn(
+                        "clock",
+                        "no time sync service found",
+                        "certificate validation needs clocks that agree within minutes");
     }
 
     private static Finding hostName() {

@@ -35,8 +35,8 @@ public final class FileKeys implements KeySource {
     public void keys(long revision, Visitor visitor) throws IOException, CompactedException {
         long compacted = extent().compacted();
         if (revision < compacted) {
-            throw new CompactedException(
-                    "Revision " + revision + " has been compacted; the oldest available revision is " + compacted + ".");
+            throw new CompactedException("Revision " + revision
+                    + " has been compacted; the oldest available revision is " + compacted + ".");
         }
         visit(0, revision, visitor);
     }

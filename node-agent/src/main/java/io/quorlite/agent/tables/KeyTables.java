@@ -158,7 +158,8 @@ public final class KeyTables implements Database {
             throw new Refusal(
                     ExitCode.USAGE,
                     "NOT_TEMPORARY",
-                    "A " + kind + " on kv or history must be temporary, because these tables exist only in this session.",
+                    "A " + kind
+                            + " on kv or history must be temporary, because these tables exist only in this session.",
                     "Use: CREATE TEMP " + kind.toUpperCase(Locale.ROOT) + " …");
         }
     }
@@ -193,7 +194,8 @@ public final class KeyTables implements Database {
             throw new Refusal(
                     ExitCode.USAGE,
                     "FUTURE_REVISION",
-                    "Revision " + revision + " is a future revision; the current revision is " + extent.revision() + ".",
+                    "Revision " + revision + " is a future revision; the current revision is " + extent.revision()
+                            + ".",
                     "");
         }
     }
@@ -296,8 +298,8 @@ public final class KeyTables implements Database {
 
     @Override
     public List<DotCommand> commands() {
-        return List.of(new DotCommand(
-                "revision", "[N|now]", "selects the revision that the kv table shows", this::revision));
+        return List.of(
+                new DotCommand("revision", "[N|now]", "selects the revision that the kv table shows", this::revision));
     }
 
     private String revision(List<String> arguments) throws IOException {
@@ -307,7 +309,8 @@ public final class KeyTables implements Database {
             requireReached(wanted, extent);
             pinned = wanted;
         }
-        return "revision " + (pinned == 0 ? extent.revision() + " (current)" : String.valueOf(pinned)) + "; history is available from " + Math.max(1, extent.compacted()) + " to " + extent.revision();
+        return "revision " + (pinned == 0 ? extent.revision() + " (current)" : String.valueOf(pinned))
+                + "; history is available from " + Math.max(1, extent.compacted()) + " to " + extent.revision();
     }
 
     private static long revision(String text) {

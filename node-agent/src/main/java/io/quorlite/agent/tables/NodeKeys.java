@@ -87,7 +87,8 @@ public final class NodeKeys implements KeySource {
 
     private static int bounded(long length) throws IOException {
         if (length > PAGE_BYTES_MAX) {
-            throw new IOException("the node sent a page of keys of " + length + " bytes; the limit is " + PAGE_BYTES_MAX);
+            throw new IOException(
+                    "the node sent a page of keys of " + length + " bytes; the limit is " + PAGE_BYTES_MAX);
         }
         return (int) length;
     }

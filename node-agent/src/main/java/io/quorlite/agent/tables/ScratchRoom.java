@@ -59,7 +59,8 @@ public record ScratchRoom(Path directory, long spareBytes) {
                     ExitCode.NO_SPACE,
                     "NO_SPACE",
                     "Not enough free disk space in " + directory + " for copied keys, temporary tables and sorting.",
-                    "Copy fewer keys, for example with --prefix /registry/pods/, or set SQLITE_TMPDIR to" + " another directory.");
+                    "Copy fewer keys, for example with --prefix /registry/pods/, or set SQLITE_TMPDIR to"
+                            + " another directory.");
         }
     }
 }

@@ -1,8 +1,8 @@
 package io.quorlite.agent.token;
 
-import io.quorlite.agent.refusal.Suggestion;
 import io.quorlite.agent.pki.IpLiteral;
 import io.quorlite.agent.pki.SpkiPin;
+import io.quorlite.agent.refusal.Suggestion;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.roles.Role;
 import java.security.SecureRandom;
@@ -89,12 +89,15 @@ public record JoinToken(
             return PlainToken.parse(bare);
         }
         if (bare.toLowerCase(Locale.ROOT).matches("nat\\d+_.*")) {
-            throw new MalformedTokenException("This version does not support the token's format (it begins with " + bare.substring(0, bare.indexOf('_') + 1) + ", not " + PREFIX + "). Install the version that the cluster runs.");
+            throw new MalformedTokenException("This version does not support the token's format (it begins with "
+                    + bare.substring(0, bare.indexOf('_') + 1) + ", not " + PREFIX
+                    + "). Install the version that the cluster runs.");
         }
         throw new MalformedTokenException(
                 bare.isEmpty()
                         ? "The token is empty"
-                        : "This is not a join token: join tokens begin with " + PREFIX + ". Create one: " + Suggestion.on("a member", "add-node"));
+                        : "This is not a join token: join tokens begin with " + PREFIX + ". Create one: "
+                                + Suggestion.on("a member", "add-node"));
     }
 
     /** Returns the compact form, including the secret. Never log it. */

@@ -75,8 +75,7 @@ final class TokenCodec {
         requireWhole(text, bytes);
         int end = bytes.length - CRC_BYTES;
         if (ByteBuffer.wrap(bytes).getInt(end) != crc(bytes, end)) {
-            throw new MalformedTokenException(
-                    "The token is corrupt: its checksum does not match. Copy it again.");
+            throw new MalformedTokenException("The token is corrupt: its checksum does not match. Copy it again.");
         }
         try {
             return read(ByteBuffer.wrap(bytes, 0, end));
@@ -106,8 +105,7 @@ final class TokenCodec {
                     + (missing == 1 ? " character is" : " characters are") + " missing at the end");
         }
         if (missing != 0 || length < LENGTH_END + CRC_BYTES) {
-            throw new MalformedTokenException(
-                    "The token has extra characters or is corrupt. Copy it again.");
+            throw new MalformedTokenException("The token has extra characters or is corrupt. Copy it again.");
         }
     }
 

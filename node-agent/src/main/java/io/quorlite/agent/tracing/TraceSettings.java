@@ -45,6 +45,8 @@ public record TraceSettings(URI endpoint, int samplesPerMillion) {
             // reported below
         }
         throw configuration.wrong(
-                Key.TRACING_ENDPOINT, "must be an HTTP or HTTPS URL such as http://127.0.0.1:4318, without credentials, query" + " or fragment");
+                Key.TRACING_ENDPOINT,
+                "must be an HTTP or HTTPS URL such as http://127.0.0.1:4318, without credentials, query"
+                        + " or fragment");
     }
 }

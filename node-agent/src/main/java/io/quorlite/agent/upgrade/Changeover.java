@@ -1,9 +1,9 @@
 package io.quorlite.agent.upgrade;
 
-import io.quorlite.agent.refusal.Suggestion;
 import io.quorlite.agent.refusal.Diagnosis;
 import io.quorlite.agent.refusal.ExitCode;
 import io.quorlite.agent.refusal.Refusal;
+import io.quorlite.agent.refusal.Suggestion;
 import io.quorlite.agent.upgrade.Change.Failure;
 import io.quorlite.agent.upgrade.Change.Step;
 import java.io.IOException;
@@ -104,7 +104,8 @@ final class Changeover {
         throw new Refusal(
                 reason.exitCode(),
                 TAKEN_BACK,
-                "The node " + served + " with version " + change.from().version() + ", because the switch to version " + change.to().version() + " failed. " + reason.message(),
+                "The node " + served + " with version " + change.from().version() + ", because the switch to version "
+                        + change.to().version() + " failed. " + reason.message(),
                 reason.hint());
     }
 
@@ -126,7 +127,13 @@ final class Changeover {
         return new Refusal(
                 last.exitCode(),
                 NODE_DOWN,
-                "The node is down: neither version could be started.\nVersion " + change.to().version() + ": " + first.message() + "\nVersion " + change.from().version() + ": " + last.getMessage(),
-                "The other nodes have the data, so replace this node: " + Suggestion.on("another node", "remove-node NAME") + "; " + Suggestion.on("another node", "add-node") + ". Then on this host: node-agent join --reset TOKEN. In a single-node cluster, restore a" + " backup instead: node-agent restore BACKUP");
+                "The node is down: neither version could be started.\nVersion "
+                        + change.to().version() + ": " + first.message() + "\nVersion "
+                        + change.from().version() + ": " + last.getMessage(),
+                "The other nodes have the data, so replace this node: "
+                        + Suggestion.on("another node", "remove-node NAME") + "; "
+                        + Suggestion.on("another node", "add-node")
+                        + ". Then on this host: node-agent join --reset TOKEN. In a single-node cluster, restore a"
+                        + " backup instead: node-agent restore BACKUP");
     }
 }

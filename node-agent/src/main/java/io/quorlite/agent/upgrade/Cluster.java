@@ -44,7 +44,8 @@ final class Cluster {
 
     private static final String ANOTHER = "another node";
     private static final String CHANGED = " is being upgraded or rolled back";
-    private static final Optional<String> LEADS = Optional.of("this node is the leader, so the followers upgrade first");
+    private static final Optional<String> LEADS =
+            Optional.of("this node is the leader, so the followers upgrade first");
 
     private final DataFolder folder;
     private final AdminClient node;
@@ -147,7 +148,8 @@ final class Cluster {
             throw new Refusal(
                     ExitCode.DEGRADED,
                     "NOT_ITS_TURN",
-                    "Timed out after " + longest.toSeconds() + " s waiting to restart this node (" + reason + "). Nothing was changed.",
+                    "Timed out after " + longest.toSeconds() + " s waiting to restart this node (" + reason
+                            + "). Nothing was changed.",
                     "For details: node-agent status");
         }
         progress.underWay("waiting: " + reason);
@@ -229,7 +231,8 @@ final class Cluster {
                 progress.done("leadership", "transferred to " + successor.get());
             }
         } catch (Refusal refusal) {
-            progress.underWay("leadership transfer failed and will be retried when the node stops: " + refusal.getMessage());
+            progress.underWay(
+                    "leadership transfer failed and will be retried when the node stops: " + refusal.getMessage());
         }
     }
 

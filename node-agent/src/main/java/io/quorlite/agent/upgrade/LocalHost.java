@@ -65,7 +65,8 @@ final class LocalHost implements NodeHost {
             throw new Refusal(
                     ExitCode.REFUSED_UNSAFE,
                     "NOT_ROOT",
-                    "This node runs as the system service " + service.get().name() + ", and switching the service to another version requires root.",
+                    "This node runs as the system service " + service.get().name()
+                            + ", and switching the service to another version requires root.",
                     "Run the command again as root.");
         }
     }
@@ -79,8 +80,10 @@ final class LocalHost implements NodeHost {
             throw new Refusal(
                     ExitCode.REFUSED_UNSAFE,
                     "SUPERVISED",
-                    "This node is managed by " + supervisor.get() + ", a service that was not created by 'node-agent service install'.",
-                    "Change that service to run " + Background.launcher().get(0) + ", then restart it while all nodes are healthy. To check their health: node-agent status");
+                    "This node is managed by " + supervisor.get()
+                            + ", a service that was not created by 'node-agent service install'.",
+                    "Change that service to run " + Background.launcher().get(0)
+                            + ", then restart it while all nodes are healthy. To check their health: node-agent status");
         }
     }
 
@@ -133,13 +136,15 @@ final class LocalHost implements NodeHost {
                 process.get().onExit().join();
                 progress.done(
                         "killed",
-                        "process " + process.get().pid() + ", which had not exited after " + STOP_MAX.toSeconds() + " s");
+                        "process " + process.get().pid() + ", which had not exited after " + STOP_MAX.toSeconds()
+                                + " s");
             }
         }
     }
 
     private boolean endOf(ProcessHandle process) throws InterruptedException {
-        return background.stop(process, STOP_MAX, () -> progress.underWay("waiting for the node to transfer its roles and exit"));
+        return background.stop(
+                process, STOP_MAX, () -> progress.underWay("waiting for the node to transfer its roles and exit"));
     }
 
     private Path startedFile() {
@@ -213,7 +218,8 @@ final class LocalHost implements NodeHost {
 
     private void seen(NodeStatus status) {
         if (!status.ready()) {
-            progress.underWay("waiting for the node to become ready: " + (status.leaderId() == null ? "it has no leader" : "it is catching up"));
+            progress.underWay("waiting for the node to become ready: "
+                    + (status.leaderId() == null ? "it has no leader" : "it is catching up"));
         }
     }
 }

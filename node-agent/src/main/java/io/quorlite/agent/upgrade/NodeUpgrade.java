@@ -124,7 +124,8 @@ public final class NodeUpgrade {
                         ExitCode.UNREACHABLE,
                         "NOT_RUNNING",
                         "The node in " + folder.root() + " is not running.",
-                        "Start it with the version that it ran before, then run this command again. Or start it" + " with this version, which leaves no rollback: node-agent start"));
+                        "Start it with the version that it ran before, then run this command again. Or start it"
+                                + " with this version, which leaves no rollback: node-agent start"));
     }
 
     /** Returns the interrupted change, if any. A recorded change that never stopped the node does not count. */

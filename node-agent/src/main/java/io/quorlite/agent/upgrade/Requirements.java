@@ -28,7 +28,8 @@ final class Requirements {
         }
         if (to.get().compareTo(from.get()) < 0) {
             throw skew(
-                    "Cannot downgrade: the node runs version " + running.version() + ", and this binary is version " + target.version() + ".",
+                    "Cannot downgrade: the node runs version " + running.version() + ", and this binary is version "
+                            + target.version() + ".",
                     "To return to the node's previous version: node-agent upgrade rollback");
         }
         String obstacle = to.get().obstacle(cluster);
@@ -59,8 +60,10 @@ final class Requirements {
             throw new Refusal(
                     ExitCode.REFUSED_UNSAFE,
                     "REPLACED",
-                    "Version " + target.version() + " was installed over version " + running.version() + ", which the node still runs, so a rollback would be impossible.",
-                    "Install each version in its own directory. Or upgrade without the option to roll back:" + " node-agent restart");
+                    "Version " + target.version() + " was installed over version " + running.version()
+                            + ", which the node still runs, so a rollback would be impossible.",
+                    "Install each version in its own directory. Or upgrade without the option to roll back:"
+                            + " node-agent restart");
         }
     }
 
@@ -78,8 +81,10 @@ final class Requirements {
 
     private static Refusal isFinal(Release cluster) {
         return skew(
-                "Cannot roll back: the cluster is finalized at version " + cluster + ", and older versions cannot open its data.",
-                "To return to the state before the upgrade, restore a backup from that time: node-agent" + " backup list");
+                "Cannot roll back: the cluster is finalized at version " + cluster
+                        + ", and older versions cannot open its data.",
+                "To return to the state before the upgrade, restore a backup from that time: node-agent"
+                        + " backup list");
     }
 
     /** Returns the error that explains why the node has no version to roll back to. */
@@ -89,7 +94,8 @@ final class Requirements {
                 : new Refusal(
                         ExitCode.CONFLICT,
                         "NOT_UPGRADED",
-                        "Nothing to roll back: this node was not upgraded with 'upgrade run', or has already been" + " rolled back. It runs version " + running.version() + ".",
+                        "Nothing to roll back: this node was not upgraded with 'upgrade run', or has already been"
+                                + " rolled back. It runs version " + running.version() + ".",
                         "");
     }
 
@@ -100,7 +106,8 @@ final class Requirements {
             throw new Refusal(
                     ExitCode.CONFLICT,
                     "PROGRAM_GONE",
-                    "Version " + former.version() + " is needed for a rollback, but " + launcher + " is missing or not executable.",
+                    "Version " + former.version() + " is needed for a rollback, but " + launcher
+                            + " is missing or not executable.",
                     "Reinstall that version at the same path.");
         }
         List<String> line = new ArrayList<>(former.command());
@@ -115,7 +122,8 @@ final class Requirements {
                     ExitCode.USAGE,
                     "SETTINGS",
                     "Version " + former.version() + " rejects the current configuration: " + words.strip(),
-                    "Remove the settings that this older version does not support from " + folder.config() + " and the config.d directory next to it.");
+                    "Remove the settings that this older version does not support from " + folder.config()
+                            + " and the config.d directory next to it.");
         }
     }
 }

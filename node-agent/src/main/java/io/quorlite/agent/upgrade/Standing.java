@@ -49,14 +49,16 @@ public record Standing(State state, String text, String next) {
             return new Standing(
                     State.UNDER_WAY,
                     untouched
-                            ? "All nodes run an older version than this binary (" + program + "). To check whether they can be upgraded:"
+                            ? "All nodes run an older version than this binary (" + program
+                                    + "). To check whether they can be upgraded:"
                             : "Still to be upgraded: " + names + ". On each of them, run with the newer binary:",
                     untouched ? "upgrade check" : "upgrade run");
         }
         if (goal.compareTo(cluster) > 0) {
             return new Standing(
                     State.TO_FINALIZE,
-                    "All nodes run version " + goal + ", but the cluster version is still " + cluster + ". To enable the new features, which rules out a rollback:",
+                    "All nodes run version " + goal + ", but the cluster version is still " + cluster
+                            + ". To enable the new features, which rules out a rollback:",
                     "upgrade finalize");
         }
         return new Standing(State.DONE, "All nodes run version " + goal + ". There is nothing to do.", "");

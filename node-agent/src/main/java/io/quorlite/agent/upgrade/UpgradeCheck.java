@@ -80,7 +80,10 @@ public final class UpgradeCheck {
         return obstacle.isEmpty()
                 ? pass("members", "all healthy")
                 : new Finding(
-                        "members", obstacle.get(), Verdict.WARN, "the upgrade waits until this is resolved; for details: node-agent status");
+                        "members",
+                        obstacle.get(),
+                        Verdict.WARN,
+                        "the upgrade waits until this is resolved; for details: node-agent status");
     }
 
     private static Finding clients(ClusterStatus status) {
@@ -89,13 +92,16 @@ public final class UpgradeCheck {
                 "clients",
                 voters > 2
                         ? "are served throughout, because nodes restart one at a time"
-                        : "must wait a few seconds while " + (voters == 1 ? "the only voter" : "each of the two voters") + " restarts");
+                        : "must wait a few seconds while " + (voters == 1 ? "the only voter" : "each of the two voters")
+                                + " restarts");
     }
 
     private static Finding backup(ClusterStatus status) {
         BackupStatus backup = status.backup();
         if (backup == null) {
-            return pass("last backup", "the running version has no scheduled backups; each node's database is copied before its upgrade");
+            return pass(
+                    "last backup",
+                    "the running version has no scheduled backups; each node's database is copied before its upgrade");
         }
         Long age = backup.ageSeconds();
         String text = age == null ? "no scheduled backup exists yet" : backup.age() + " old";
@@ -110,9 +116,14 @@ public final class UpgradeCheck {
 
     private static Finding room(Host host) {
         long needed = host.databaseBytes() + host.databaseBytes() / 8 + SPARE_BYTES;
-        String text = Sizes.words(host.freeBytes()) + " of disk space free; the rollback copy of the database needs " + Sizes.words(host.databaseBytes());
+        String text = Sizes.words(host.freeBytes()) + " of disk space free; the rollback copy of the database needs "
+                + Sizes.words(host.databaseBytes());
         return host.freeBytes() < needed
-                ? new Finding("room", text, Verdict.REJECT, "free another " + Sizes.words(needed - host.freeBytes()) + " of disk space")
+                ? new Finding(
+                        "room",
+                        text,
+                        Verdict.REJECT,
+                        "free another " + Sizes.words(needed - host.freeBytes()) + " of disk space")
                 : pass("room", text);
     }
 
