@@ -21,24 +21,29 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * Whole members, everything of them but the engine and, on maps, SQLite, in one thread and virtual time: clients,
- * watches and leases under pauses, cuts, elections, copies and losses of power. One seed is one run.
+ * A deterministic simulation of a cluster, in one thread and in virtual time. Members are real except for the Raft
+ * library and, optionally, SQLite. Clients, watches and leases run under pauses, partitions, elections, snapshot
+ * installs and power losses. The seed determines the run.
  */
 final class DatastoreSimulation {
     static {
-        // Members die by the thousand here, and say so.
+        // Members crash thousands of times here, which would flood the log.
         for (String part : List.of("datastore", "directory", "disk", "history", "members", "sql", "sqlite")) {
             ((Logger) LoggerFactory.getLogger("io.quorlite." + part)).setLevel(Level.OFF);
         }
     }
 
-    private static final long SETTLE_NANOS = 30 * Simulation.SECOND; // request time-outs, leases, the last roles
+    // covers request timeouts, lease expiry and the last role changes
+    private static final long SETTLE_NANOS = 30 * Simulation.SECOND;
 
     /**
-     * @param calls how many calls clients made
+     * The result of a run.
+     *
+     * @param breaches the violated guarantees
+     * @param calls the number of client calls
      * @param revision the highest revision that a client saw
-     * @param sqlWrites how many writes to SQL databases were kept
-     * @param tooLarge the kinds of failure of writes whose results exceeded the heap
+     * @param sqlWrites the number of committed SQL writes
+     * @param tooLarge the failure kinds of writes whose results exceeded the heap
      */
     record Outcome(
             List<String> breaches,
@@ -52,7 +57,7 @@ final class DatastoreSimulation {
     private final Simulation simulation;
     private final SimulatedCluster cluster;
     private final SimulatedClients clients;
-    private final @Nullable SimulatedSqlClients sqlClients; // where databases are SQLite's
+    private final @Nullable SimulatedSqlClients sqlClients; // null unless members use SQLite
     private final @Nullable SimulatedBackup backup;
     private final List<SimulatedWatcher> watchers = new ArrayList<>();
     private boolean healing;
@@ -96,7 +101,10 @@ final class DatastoreSimulation {
         }
     }
 
-    /** Identities of members are on real files; nothing of a run depends on how durable those are. */
+    /**
+     * Returns a directory for the members' real files, in memory if possible. The run does not depend on their
+     * durability.
+     */
     private static Path fastDirectory() {
         Path memory = Path.of("/dev/shm");
         return Files.isWritable(memory) ? memory : Path.of(System.getProperty("java.io.tmpdir"));
@@ -157,7 +165,7 @@ final class DatastoreSimulation {
     }
 
     private void fault() {
-        if (healing || !cluster.breaches().isEmpty()) { // a member that has stopped by itself is not there for more
+        if (healing || !cluster.breaches().isEmpty()) { // stop after a violation: a member may have shut itself down
             return;
         }
         SimulatedMember victim = simulation.pick(List.copyOf(cluster.members()));
@@ -192,7 +200,7 @@ final class DatastoreSimulation {
             long heir = cluster.electable(0);
             if (heir != 0) {
                 cluster.elected(heir);
-                cluster.group().elect(heir); // by chance, and without a word to the one before
+                cluster.group().elect(heir); // a spurious election, of which the previous leader is not notified
             }
         }
     }

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A seed that fails stays here for good. */
+/** Runs the datastore simulation. Add each seed that fails as a permanent case. */
 @SingleJdk
 @Full
 class DatastoreSimulationTest {
@@ -34,10 +34,10 @@ class DatastoreSimulationTest {
     private static final int RESTORE_SEEDS = 12;
     private static final int MUTANT_SEEDS = 60;
 
-    private static final double MINUTES = 0.7; // some thousand seeds
+    private static final double MINUTES = 0.7; // a few thousand seeds
 
     @Test
-    void runsTheSameSeedTheSameWay() {
+    void sameSeedProducesSameTrace() {
         for (long seed = 1; seed <= 5; seed++) {
             List<String> once = DatastoreSimulation.run(seed, SimulationMutant.NONE, false, true)
                     .trace();
@@ -48,14 +48,14 @@ class DatastoreSimulationTest {
     }
 
     @Test
-    void keepsItsPromises() throws IOException {
+    void upholdsGuaranteesWithFixedSeeds() throws IOException {
         for (long seed : Seeds.take(SEEDS)) {
-            keepsItsPromisesWithSeed(seed);
+            upholdsGuaranteesWithSeed(seed);
         }
     }
 
     @Test
-    void keepsItsPromisesOnSqlite() {
+    void upholdsGuaranteesOnSqlite() {
         int sqlWrites = 0;
         for (long seed : Seeds.take(SQLITE_SEEDS)) {
             DatastoreSimulation.Outcome outcome = run(seed, SimulationMutant.NONE, true);
@@ -92,14 +92,14 @@ class DatastoreSimulationTest {
 
     @Hunt
     @Test
-    void keepsItsPromisesWithFreshSeeds() throws Exception {
-        SeedLoop.run("members", MINUTES, this::keepsItsPromisesWithSeed);
+    void upholdsGuaranteesWithFreshSeeds() throws Exception {
+        SeedLoop.run("members", MINUTES, this::upholdsGuaranteesWithSeed);
     }
 
-    /** Seeds that once failed. */
+    /** Runs the seeds that failed in the past. */
     @ParameterizedTest
     @ValueSource(longs = {0})
-    void keepsItsPromisesWithSeed(long seed) throws IOException {
+    void upholdsGuaranteesWithSeed(long seed) throws IOException {
         List<String> breaches = run(seed, SimulationMutant.NONE, false).breaches();
         if (!breaches.isEmpty()) {
             Path trace =
@@ -132,9 +132,9 @@ class DatastoreSimulationTest {
         throw new AssertionError("not found with " + MUTANT_SEEDS + " seeds: " + defect);
     }
 
-    /** After a loss of power it lacks what the keys have. */
+    /** Without the replay, the SQL database lags behind the key-value store after a power loss. */
     @Test
-    void findsAnSqlDatabaseThatDoesNotGetItsRoundsAgain() {
+    void detectsSqlDatabaseThatSkipsLogReplay() {
         SimulationMutant forgetful = new SimulationMutant() {
             @Override
             public long completeIndex(long index, long appliedIndex) {

@@ -17,7 +17,11 @@ record SimulatedBackup(Bytes content, List<KeyValue> keys) {
     static final long LEASE = 900;
     static final long LEASE_SECONDS = 20;
 
-    /** @param viaEtcd whether the backup is converted to a snapshot of etcd and back, as data that comes from etcd is */
+    /**
+     * Creates the backup.
+     *
+     * @param viaEtcd whether to convert it to an etcd snapshot and back, like data that comes from etcd
+     */
     static SimulatedBackup create(Path folder, boolean viaEtcd) throws IOException {
         Path file = folder.resolve("backup.db");
         List<KeyValue> keys;

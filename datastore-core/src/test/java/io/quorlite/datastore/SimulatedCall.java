@@ -5,11 +5,11 @@ import io.quorlite.datastore.DatastoreException.Kind;
 import io.quorlite.mvcc.Op;
 import org.jspecify.annotations.Nullable;
 
-/** A call of a simulated client, and how it ended. Mutable until then. */
+/** A call of a simulated client and its outcome. Mutable until the call completes. */
 final class SimulatedCall {
-    /** What was asked for. */
+    /** The request of a call. */
     sealed interface Request {
-        /** Something that goes through the log, and is found there again: no other call asks for the same. */
+        /** A command that goes through the log. It is unique, so the checker can find it there. */
         record Write(Command command) implements Request {}
 
         record Read(Op.Range range, ReadLevel level) implements Request {}
@@ -25,9 +25,9 @@ final class SimulatedCall {
     final String member;
     final Request request;
     final long invokedNanos;
-    /** The newest revision that any call which ended before this one began was answered with. */
+    /** The highest revision returned to any call, except serializable reads, that completed before this call began. */
     final long floor;
-    /** The same of the serializable reads of this member in this life. */
+    /** The highest revision returned by an earlier serializable read on the same process run of this member. */
     final long localFloor;
 
     /** The newest compaction that was acknowledged before this call began. */

@@ -24,7 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Clients of the members, each with one call at a time, and what they were told. */
+/** Simulated sequential clients, and the record of their calls. */
 final class SimulatedClients {
     private static final int KEYS = 6;
     private static final int LARGE_PUTS = 100;
@@ -34,17 +34,21 @@ final class SimulatedClients {
     private final Simulation simulation;
     private final SimulatedCluster cluster;
     private final List<SimulatedCall> calls = new ArrayList<>();
-    private final List<Long> leases = new ArrayList<>(); // asked for and not yet revoked by a client
+    private final List<Long> leases = new ArrayList<>(); // requested, and not yet revoked by a client
     private final TreeMap<String, Long> localFloors = new TreeMap<>();
     private final Deque<Request> probes = new ArrayDeque<>(); // sent before any random request
     private final Set<Request> importSteps = new HashSet<>();
     private final LongConsumer onBoundary;
     private long floor = 1;
-    private long lastTwice; // the newest revision known whose transaction wrote a key twice
+    private long lastTwice; // the latest known revision whose transaction wrote a key twice
     private long compacted = 1;
     private boolean stopping;
 
-    /** @param onBoundary is called with the revision of each compaction, restore and import when it is acknowledged */
+    /**
+     * Creates the clients.
+     *
+     * @param onBoundary called with the revision of each acknowledged compaction, restore and import
+     */
     SimulatedClients(Simulation simulation, SimulatedCluster cluster, LongConsumer onBoundary) {
         this.onBoundary = onBoundary;
         this.simulation = simulation;
@@ -57,7 +61,7 @@ final class SimulatedClients {
         }
     }
 
-    /** Calls that are open go on, no new ones come. */
+    /** Stops issuing calls. Calls in flight continue. */
     void stop() {
         stopping = true;
     }
@@ -95,7 +99,7 @@ final class SimulatedClients {
         make(member.store(), request).whenComplete((result, failure) -> ended(call, result, failure));
     }
 
-    /** A process is gone, and with it the connections of clients that wait for it. */
+    /** Completes the calls in flight on a terminated member process with an unknown outcome. */
     void connectionsLost(String life) {
         List.copyOf(calls).stream()
                 .filter(call -> call.isOpen() && call.member.equals(life))
@@ -234,12 +238,14 @@ final class SimulatedClients {
         return new Request.Compact(atTwice ? lastTwice : simulation.between(oldest, floor));
     }
 
-    /** A revision that watches may well start from: where it is compacted to, or was asked to be. */
+    /**
+     * Returns the highest acknowledged compaction or restore revision, which is a useful start revision for watches.
+     */
     long compacted() {
         return compacted;
     }
 
-    /** Each can be told from every other by something in it that carries the call's number. */
+    /** Returns a random write that contains the call's number, which makes it unique. */
     private Command write(int dice, int number) {
         Bytes mark = Bytes.utf8("#" + number);
         if (dice < 20) {
@@ -268,7 +274,7 @@ final class SimulatedClients {
         return new Command.LeaseRevoke(leases.remove(simulation.random().nextInt(leases.size())));
     }
 
-    /** Puts some keys, and deletes some of them again. */
+    /** Returns a transaction that puts two keys and then deletes one of them. */
     private Txn twice(Bytes mark) {
         Txn puts = new Txn(
                 List.of(), List.of(Op.Put.of(Bytes.utf8("k0"), mark), Op.Put.of(Bytes.utf8("k3"), mark)), List.of());
@@ -276,7 +282,10 @@ final class SimulatedClients {
         return new Txn(List.of(), List.of(new Op.Nested(puts), new Op.Nested(deletion)), List.of());
     }
 
-    /** As many operations as a request may have, and reads that make its result too large for a member with a small heap. */
+    /**
+     * Returns a transaction with the maximum number of operations, whose result is too large for a member with a small
+     * heap.
+     */
     private Txn large(Bytes mark) {
         List<Op> ops = new ArrayList<>();
         for (int i = 0; i < LARGE_PUTS; i++) {
@@ -297,7 +306,7 @@ final class SimulatedClients {
                 : simulation.chance(0.5) ? KeyRange.all() : KeyRange.prefix(Bytes.utf8("k"));
     }
 
-    /** Whether a result says that something was changed. */
+    /** Returns whether a result reports a put or a deleted key. */
     static boolean changed(Object result) {
         return result instanceof TxnResult txn
                 && txn.results().stream()

@@ -19,8 +19,8 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members, the log between them, and who leads. Leadership moves as it does under Raft: to a voter that a majority
- * can hear, a while after they no longer hear the one before, which may go on believing.
+ * The simulated members, their shared log, and elections. As in Raft, a voter that can reach a quorum is elected some
+ * time after the leader becomes unreachable. The old leader may still believe that it leads.
  */
 final class SimulatedCluster {
     private final Simulation simulation;
@@ -29,7 +29,7 @@ final class SimulatedCluster {
     private final List<Member> initialMembers;
     private final MemoryGroup group;
     private final @Nullable MapStores maps;
-    private final OlderDatabases databases = new OlderDatabases(); // where members keep their state in SQLite
+    private final OlderDatabases databases = new OlderDatabases(); // used if members store their state in SQLite
     private final Store.Factory stores;
     private final TreeMap<Long, SimulatedMember> members = new TreeMap<>();
     private final CommittedLog committed;
@@ -37,7 +37,11 @@ final class SimulatedCluster {
     private long leader;
     private boolean electing;
 
-    /** @param sqlite whether members keep their state in SQLite, which makes a run slower; else on maps */
+    /**
+     * Creates the cluster.
+     *
+     * @param sqlite whether members store their state in SQLite, which is slower, instead of in maps
+     */
     SimulatedCluster(Simulation simulation, SimulationMutant mutant, Path root, boolean sqlite) {
         this.simulation = simulation;
         this.mutant = mutant;
@@ -111,13 +115,13 @@ final class SimulatedCluster {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        if (leader == 0) { // the log in memory has the first member lead; here that takes a majority
+        if (leader == 0) { // the in-memory log makes the first member leader, but here an election needs a quorum
             group.depose();
             electSoon();
         }
     }
 
-    /** A member's log is closed: it leads no more. */
+    /** Handles the closing of a member's log. If the member was the leader, an election follows. */
     void leaves(long memberId) {
         if (leader == memberId) {
             group.depose();
@@ -145,7 +149,7 @@ final class SimulatedCluster {
         return from != null && to != null && (a == b || !from.isCutOff() && !to.isCutOff());
     }
 
-    /** Whether a majority of voters hears {@code memberId} and answers. */
+    /** Returns whether {@code memberId} can reach a quorum of voters. */
     boolean hasMajority(long memberId) {
         SimulatedMember self = runningMember(memberId);
         if (self == null || self.isCutOff()) {
@@ -171,7 +175,7 @@ final class SimulatedCluster {
         return leader == memberId && group.term() == term && runningMember(memberId) != null;
     }
 
-    /** A voter other than {@code notThis} that a majority hears, as chance will have it; 0 for none. */
+    /** Returns a random voter other than {@code notThis} that can reach a quorum, or 0 if there is none. */
     long electable(long notThis) {
         List<Long> candidates = voters().stream()
                 .map(Member::id)
@@ -180,7 +184,7 @@ final class SimulatedCluster {
         return candidates.isEmpty() ? 0 : simulation.pick(candidates);
     }
 
-    /** To be called when a member may have fallen silent: if it is the leader another will follow. */
+    /** Schedules an election, in case the leader has become unreachable. */
     void electSoon() {
         if (!electing) {
             electing = true;
@@ -190,12 +194,12 @@ final class SimulatedCluster {
 
     private void elect() {
         electing = false;
-        if (!breaches.isEmpty()) { // a member that has stopped by itself cannot be elected
+        if (!breaches.isEmpty()) { // stop after a violation: a member that shut itself down cannot be elected
             return;
         }
         boolean unheard = !present(leader) || voters().stream().noneMatch(voter -> voter.id() == leader);
         if (leader != 0 && !unheard && simulation.chance(0.9)) {
-            return; // it came back in time
+            return; // the leader is reachable again
         }
         long next = electable(0);
         if (next == 0) {
@@ -226,7 +230,7 @@ final class SimulatedCluster {
                 .toList();
     }
 
-    /** The running member that has applied most. */
+    /** Returns the running member with the highest applied index, or null if none is running. */
     @Nullable SimulatedMember furthest() {
         return running().stream()
                 .max(Comparator.comparingLong(member -> member.replica().appliedIndex()))

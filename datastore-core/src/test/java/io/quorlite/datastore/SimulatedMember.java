@@ -18,9 +18,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A member of a simulated cluster and what happens to it: it runs, is paused, is cut off, loses its power, comes back.
- */
+/** A member of a simulated cluster. It can be paused, partitioned, powered off and restarted. */
 final class SimulatedMember {
     /** Leaves 256 KiB for the results of a log entry, which the largest transactions of the clients exceed. */
     private static final HeapLimits SMALL_HEAP = new HeapLimits(4 << 20);
@@ -58,7 +56,7 @@ final class SimulatedMember {
         this.self = self;
         this.directory = directory;
         this.sqlFiles = new OlderSqlFiles(directory);
-        this.clockNanos = simulation.random().nextLong(); // monotonic clocks begin anywhere
+        this.clockNanos = simulation.random().nextLong(); // a monotonic clock has an arbitrary origin
     }
 
     long id() {
@@ -69,7 +67,7 @@ final class SimulatedMember {
         return self.name();
     }
 
-    /** Its name and the count of its starts. */
+    /** Returns an id of the current process run: the member's name and its number of starts. */
     String life() {
         return name() + "/" + lives;
     }
@@ -87,7 +85,7 @@ final class SimulatedMember {
         return paused;
     }
 
-    /** Whether others hear of it. */
+    /** Returns whether other members can reach this member. */
     boolean isPresent() {
         return isRunning() && !paused && !cutOff;
     }
@@ -176,7 +174,7 @@ final class SimulatedMember {
         return executor;
     }
 
-    /** Everything that it has not made durable may be gone when it comes back. */
+    /** Simulates a power loss, which may discard any state that is not durable. */
     void losePower() {
         simulation.trace(() -> name() + " loses its power");
         quietSinceNanos = simulation.nowNanos();
@@ -206,12 +204,12 @@ final class SimulatedMember {
         cutOff = now;
     }
 
-    /** With the next entries it is given a copy of another's database instead. */
+    /** Makes the member install another member's snapshot when it receives its next entries. */
     void wantCopy() {
         wantsCopy = true;
     }
 
-    /** Who leads is never given a copy. */
+    /** Returns and clears the request for a snapshot. Always false on the leader, which never installs one. */
     boolean takeWantsCopy() {
         boolean wants = wantsCopy && !replication().status().isLeader();
         wantsCopy = false;
@@ -222,7 +220,10 @@ final class SimulatedMember {
         return directory.resolve("staging").resolve("copy-" + ++copies);
     }
 
-    /** Whoever persists or copies waits for the SQL databases, and here nobody can. */
+    /**
+     * Runs pending SQL work now. Persisting and snapshotting wait for that work, which would block the simulation's
+     * only thread.
+     */
     void finishSql() {
         if (sql != null) {
             sql.finish();

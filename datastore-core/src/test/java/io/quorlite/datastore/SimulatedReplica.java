@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Stands between the log and a simulated member: notes what the member is told and where it gets to, and at times has
- * it given a copy of another's database in the place of entries, as happens to one that lags behind the log.
+ * A wrapper between the log and a simulated member that records the entries and the applied state. On request it
+ * installs another member's snapshot, as for a follower that lags behind the start of the log.
  */
 final class SimulatedReplica implements Replica {
     private final SimulatedMember member;
@@ -130,7 +130,7 @@ final class SimulatedReplica implements Replica {
     @Override
     public void install(Path copy) throws IOException {
         real.install(copy);
-        member.persisted(appliedIndex()); // on return it is in place durably
+        member.persisted(appliedIndex()); // an installed snapshot is durable
     }
 
     @Override

@@ -16,10 +16,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * The log as a member of a simulated cluster has it: the one in memory, behind a network that delays, loses and
- * cuts, and with what this member believes of the leader, which may be out of date. Keeps the contract of
- * {@link Replication} all the time: a proposal enters the log in the term it was made for, once or never, and is
- * said to be refused only where it never does.
+ * A simulated member's access to the in-memory log, through a network with delays, losses and partitions. The member's
+ * knowledge of the leader may be stale. The contract of {@link Replication} always holds: a proposal enters the log at
+ * most once, only in the term in which it was made, and never after being reported as rejected.
  */
 class SimulatedReplication implements Replication {
     private static final long RETRY_NANOS = 50 * Simulation.MILLI;
@@ -81,7 +80,7 @@ class SimulatedReplication implements Replication {
             return;
         }
         if (leader != member.id() && !cluster.connected(member.id(), leader) && simulation.chance(0.5)) {
-            listener.refused(new ReplicationException(Kind.NO_LEADER, "not connected")); // it was never sent
+            listener.refused(new ReplicationException(Kind.NO_LEADER, "not connected")); // the request was never sent
             return;
         }
         listener.sent(term);
@@ -103,7 +102,10 @@ class SimulatedReplication implements Replication {
         replicate(entry, listener, term, leading, local);
     }
 
-    /** The leader believes that it leads. Whether it does shows when a majority has the entry. */
+    /**
+     * Replicates an entry from a member that believes it is the leader. The entry commits only if that is true and a
+     * quorum is reachable.
+     */
     private void replicate(byte[] entry, ProposalListener listener, long term, SimulatedMember leading, boolean local) {
         simulation.after(fsync(), () -> {
             if (!cluster.leadsTruly(leading.id(), term)) {
@@ -130,7 +132,7 @@ class SimulatedReplication implements Replication {
         }
     }
 
-    /** A request or its answer is lost; the one who asked finds out by the end of the connection, or by the time. */
+    /** Simulates a lost request or response. The caller notices through a closed connection or a timeout. */
     private void lost(ProposalListener listener) {
         long nanos = simulation.chance(0.5) ? latency() : simulation.between(Simulation.MILLI, 5 * Simulation.SECOND);
         simulation.after(nanos, () -> tellLost(listener, new ReplicationException(Kind.TIMEOUT, "no answer")));
@@ -163,7 +165,7 @@ class SimulatedReplication implements Replication {
         return asked((leading, term) -> leading.replica().answer(question));
     }
 
-    /** Something that a member does as the leader of a term, for itself or for another. */
+    /** A request that a member handles as the leader of a term, for itself or for a follower. */
     private interface Question<T> {
         CompletableFuture<T> answer(SimulatedMember leading, long term);
     }

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Clients that make SQL databases, write to them and drop them, and what they were told. */
+/** Simulated clients that create, write to and drop SQL databases, and the record of their writes. */
 final class SimulatedSqlClients {
     private static final List<String> NAMES = List.of("a", "b");
 
@@ -72,12 +72,12 @@ final class SimulatedSqlClients {
         }
     }
 
-    /** How many writes ended in that way. */
+    /** Returns the number of writes with this outcome. */
     int count(End end) {
         return (int) writes.stream().filter(write -> write.write.end() == end).count();
     }
 
-    /** What is wrong when everything has settled. */
+    /** Returns the violations. Call it after the cluster has settled. */
     List<String> breaches() {
         List<String> breaches = new ArrayList<>();
         TreeMap<Long, List<String>> known = null;

@@ -10,15 +10,15 @@ import io.quorlite.watch.WatchStream;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A stream of watches at one member, from its opening to its end, with a client that has not always room for more. */
+/** A simulated client with one watch stream on one member. It applies backpressure at random. */
 final class SimulatedWatcher implements WatchSink {
     private final Simulation simulation;
     final String member;
     final WatchStream stream;
     final List<WatchRequest> requests = new ArrayList<>();
     final List<WatchMessage> said = new ArrayList<>();
-    private final boolean silent; // it reads nothing more until everything is healed
-    private final boolean slow; // an event at a time: it is mostly behind
+    private final boolean silent; // stops reading until the faults are healed
+    private final boolean slow; // reads one message at a time, so it usually lags
     private int room = 5;
     boolean failed;
 
@@ -31,9 +31,9 @@ final class SimulatedWatcher implements WatchSink {
     }
 
     /**
-     * Does what a client may do next.
+     * Performs a random client action.
      *
-     * @param compactRevision where starts are likely, too: the last that is still allowed
+     * @param compactRevision the oldest valid start revision, which is chosen often
      */
     void act(long newestRevision, long compactRevision) {
         int dice = simulation.random().nextInt(10);

@@ -3,16 +3,16 @@ package io.quorlite.datastore;
 import io.quorlite.history.Store;
 import io.quorlite.replication.memory.MemoryReplication;
 
-/** A defect planted around a member, to see whether the simulation finds it. */
+/** A bug that is injected around a member, to verify that the simulation detects it. */
 interface SimulationMutant {
-    /** Members as they are. */
+    /** No injected bug. */
     SimulationMutant NONE = new SimulationMutant() {};
 
     default SimulatedReplication network(SimulatedMember member, SimulatedCluster cluster, MemoryReplication log) {
         return new SimulatedReplication(member, cluster, log);
     }
 
-    /** What a member's clock shows, but for where it began. */
+    /** Maps virtual time to a member's clock, before the member's offset is added. */
     default long clock(long nanos) {
         return nanos;
     }
@@ -21,7 +21,7 @@ interface SimulationMutant {
         return real;
     }
 
-    /** From where on a starting member is given the log's entries again. */
+    /** Returns the index after which a starting member replays the log. */
     default long completeIndex(long index, long appliedIndex) {
         return index;
     }

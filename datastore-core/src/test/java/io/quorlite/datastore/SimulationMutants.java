@@ -16,11 +16,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Defects to plant, each of a kind that databases were shipped with. */
+/** The bugs to inject, each of a kind that has shipped in real databases. */
 final class SimulationMutants {
     private SimulationMutants() {}
 
-    /** By what they do wrong. */
+    /** Returns the mutants by description. */
     static Map<String, SimulationMutant> all() {
         Map<String, SimulationMutant> all = new LinkedHashMap<>();
         all.put("a read skips the barrier", network(SkipsBarrier::new));
@@ -122,7 +122,7 @@ final class SimulationMutants {
         }
     }
 
-    /** What a method of the store would do. */
+    /** An invocation of the real store's method. */
     private interface Proceed {
         @Nullable Object call() throws Throwable;
     }

@@ -6,7 +6,9 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
 
-/** A command of the agent as a user types it, run to its end. Its node goes on in the background where it starts one. */
+/**
+ * The result of a finished {@code node-agent} command. A node that the command started keeps running in the background.
+ */
 public record Command(int exitCode, String out, String err) {
     private static final long SECONDS_MAX = 180;
 
@@ -32,7 +34,7 @@ public record Command(int exitCode, String out, String err) {
         throw NO_RESULT.contains(exitCode) ? new InconclusiveError(message) : new AssertionError(message);
     }
 
-    /** Both outputs, to be shown when something is not as expected. */
+    /** Returns the exit code, standard output and standard error, for failure messages. */
     public String all() {
         return "exit " + exitCode + "\n" + out + err;
     }

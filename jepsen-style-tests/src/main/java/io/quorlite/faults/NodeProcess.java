@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node as its user runs it: the launcher, in a process of its own, with its data and its log below one folder. Not
+ * A node that runs in its own process, started through the launcher. By default its data and logs share one folder. Not
  * thread-safe.
  */
 public final class NodeProcess implements AutoCloseable {
@@ -31,7 +31,11 @@ public final class NodeProcess implements AutoCloseable {
     private int starts;
     private final List<String> crashes = new ArrayList<>();
 
-    /** @param options of {@code node-agent run}, without name and data directory */
+    /**
+     * Creates a node without starting it.
+     *
+     * @param options the options of {@code node-agent run}, except the name and the data directory
+     */
     public NodeProcess(String name, Path launcher, Path folder, List<String> options) {
         this.name = name;
         this.launcher = launcher;
@@ -40,12 +44,12 @@ public final class NodeProcess implements AutoCloseable {
         this.options = List.copyOf(options);
     }
 
-    /** From its next start on its data is below {@code parent}; its log stays where it is. */
+    /** Puts the data directory below {@code parent} from the next start on. The logs do not move. */
     public void keepDataIn(Path parent) {
         home = parent;
     }
 
-    /** Sets a variable of its environment from its next start on. */
+    /** Sets an environment variable of the node from its next start on. */
     public void setEnvironment(String variable, String value) {
         environment.put(variable, value);
     }
@@ -96,7 +100,7 @@ public final class NodeProcess implements AutoCloseable {
         return process != null && process.isAlive();
     }
 
-    /** Its process id; the launcher has become the node by the time it says anything. */
+    /** Returns the process id. The launcher execs the JVM before the node prints anything, so this is the node's id. */
     public long pid() {
         if (process == null) {
             throw new IllegalStateException(name + " was never started");
@@ -104,12 +108,12 @@ public final class NodeProcess implements AutoCloseable {
         return process.pid();
     }
 
-    /** {@code SIGSTOP}: it stands still, and its connections stay. Does nothing to a process that is gone. */
+    /** Suspends the process with {@code SIGSTOP}; its connections stay open. Does nothing if the process has exited. */
     public void pause() throws IOException, InterruptedException {
         signal("-STOP");
     }
 
-    /** {@code SIGCONT}. */
+    /** Resumes the process with {@code SIGCONT}. */
     public void resume() throws IOException, InterruptedException {
         signal("-CONT");
     }
@@ -120,7 +124,7 @@ public final class NodeProcess implements AutoCloseable {
         }
     }
 
-    /** The code it ended with by itself, or was made to; only where it is not alive. */
+    /** Returns the exit code. Call it only after the process has exited. */
     public int exitCode() {
         if (process == null) {
             throw new IllegalStateException(name + " was never started");
@@ -128,7 +132,7 @@ public final class NodeProcess implements AutoCloseable {
         return process.exitValue();
     }
 
-    /** {@code kill -9}: nothing is flushed, nothing is said. Returns when the process is gone. */
+    /** Kills the process with {@code SIGKILL}, without a flush or a shutdown, and waits until it has exited. */
     public void kill() throws InterruptedException {
         if (process != null) {
             process.destroyForcibly();
@@ -136,7 +140,7 @@ public final class NodeProcess implements AutoCloseable {
         }
     }
 
-    /** {@code SIGTERM}; by force after twenty seconds. Returns the exit code. */
+    /** Sends {@code SIGTERM}, then {@code SIGKILL} after 20 s, and returns the exit code. */
     public int stop() throws InterruptedException {
         if (process == null) {
             return 0;
@@ -148,7 +152,7 @@ public final class NodeProcess implements AutoCloseable {
         return process.waitFor();
     }
 
-    /** Waits for the process to end by itself; returns its exit code. */
+    /** Waits for the process to exit on its own, and returns its exit code. */
     public int awaitExit(long seconds) throws InterruptedException {
         if (process == null || !process.waitFor(seconds, TimeUnit.SECONDS)) {
             throw new AssertionError(name + " did not end within " + seconds + " s:\n" + output());
@@ -156,7 +160,7 @@ public final class NodeProcess implements AutoCloseable {
         return process.exitValue();
     }
 
-    /** What the process has printed since its last start. */
+    /** Returns the process's output since its last start. */
     public String output() {
         try {
             return Files.readString(log());
@@ -165,7 +169,7 @@ public final class NodeProcess implements AutoCloseable {
         }
     }
 
-    /** What it has printed in all its lives. */
+    /** Returns the output of all runs of the process. */
     public String allOutput() throws IOException {
         List<String> lives = new ArrayList<>();
         for (int i = 1; i <= starts; i++) {

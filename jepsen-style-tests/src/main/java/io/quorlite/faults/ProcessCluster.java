@@ -16,14 +16,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Members of one cluster, each a process, on free ports of the loopback address. Stubs are raw: nothing is retried. */
+/** A cluster of node processes on free loopback ports. Its gRPC stubs do not retry. */
 public final class ProcessCluster implements AutoCloseable {
     private static final long CALL_SECONDS = 10;
 
     private final List<NodeProcess> nodes = new ArrayList<>();
     private final List<ManagedChannel> channels = new ArrayList<>();
 
-    /** @param options further options of {@code node-agent run}, the same for each member */
+    /**
+     * Creates the nodes without starting them.
+     *
+     * @param options additional options of {@code node-agent run}, for every node
+     */
     public ProcessCluster(Path launcher, Path folder, int size, List<String> options) throws IOException {
         List<Integer> clientPorts = FreePorts.draw(size);
         List<String> members = new ArrayList<>();
@@ -76,13 +80,13 @@ public final class ProcessCluster implements AutoCloseable {
     }
 
     public ManagedChannel channel(int index) {
-        // A channel that met a dead node waits longer and longer; a test wants to know at once.
+        // Skip the reconnect backoff, so that the test reaches a restarted node immediately.
         ManagedChannel channel = channels.get(index);
         channel.resetConnectBackoff();
         return channel;
     }
 
-    /** The member that says of itself that it leads, in the highest term of those; -1 where none does. */
+    /** Returns the index of the node that claims leadership in the highest term, or -1 if no node does. */
     public int leader() {
         int leader = -1;
         long term = 0;
@@ -95,7 +99,7 @@ public final class ProcessCluster implements AutoCloseable {
                         term = status.getRaftTerm();
                     }
                 } catch (io.grpc.StatusRuntimeException e) {
-                    continue; // it is starting or stopping
+                    continue; // the node is starting or stopping
                 }
             }
         }

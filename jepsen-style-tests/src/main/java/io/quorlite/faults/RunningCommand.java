@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
-/** A command of the agent on its way. Not thread-safe. */
+/** A {@code node-agent} command in progress. Not thread-safe. */
 public final class RunningCommand {
     private final String line;
     private final Process process;
@@ -27,9 +27,10 @@ public final class RunningCommand {
     }
 
     /**
-     * Files take the output: a node that goes on in the background must not hold this side's pipes.
+     * Starts a command. Its output goes to files, because a node that keeps running in the background would hold pipes
+     * open.
      *
-     * @param environment what is not as in this process; the node that the command starts has it, too
+     * @param environment overrides of this process's environment; a node that the command starts inherits them
      */
     public static RunningCommand start(Path launcher, Path folder, Map<String, String> environment, String... arguments)
             throws IOException {
@@ -50,17 +51,17 @@ public final class RunningCommand {
         return process.isAlive();
     }
 
-    /** What it has printed so far for its user to read. */
+    /** Returns the standard output and standard error printed so far. */
     public String output() throws IOException {
         return Files.readString(out) + Files.readString(err);
     }
 
-    /** {@code kill -9} of the command and of what it has started, as when its host dies. */
+    /** Kills the command and all its descendants with {@code SIGKILL}, as in a host failure. */
     public void killAll() throws InterruptedException {
         kill(started -> true);
     }
 
-    /** {@code kill -9} of the command; a node that it has started lives. */
+    /** Kills the command with {@code SIGKILL}, but leaves a node that it started running. */
     public void killAlone() throws InterruptedException {
         kill(started -> !started.info().commandLine().orElse("").contains(" run "));
     }
@@ -72,7 +73,7 @@ public final class RunningCommand {
         process.waitFor();
     }
 
-    /** Waits for its end. */
+    /** Waits for the command to exit. After the timeout, kills the command and throws {@link InconclusiveError}. */
     public Command await(long seconds) throws IOException, InterruptedException {
         if (!process.waitFor(seconds, TimeUnit.SECONDS)) {
             killAll();

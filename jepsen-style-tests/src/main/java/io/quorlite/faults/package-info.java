@@ -1,4 +1,4 @@
-/** Real node processes under real faults: starting them, harming them, and asking them what they know. */
+/** Control of real node processes and commands for fault injection and system tests. */
 @NullMarked
 package io.quorlite.faults;
 

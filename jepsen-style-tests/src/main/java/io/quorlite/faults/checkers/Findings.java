@@ -3,9 +3,12 @@ package io.quorlite.faults.checkers;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Gathers what a checker finds wrong and what it cannot decide, the first few of each in words. Not thread-safe. */
+/**
+ * A collector of a checker's violations and inconclusive results. It keeps the first few messages of each kind. Not
+ * thread-safe.
+ */
 public final class Findings {
-    /** One broken promise often shows in thousands of calls; a person reads the first. */
+    /** The number of messages to keep. One bug often affects thousands of calls, and only the first are read. */
     private static final int KEPT_MAX = 20;
 
     private final String checker;
@@ -17,7 +20,7 @@ public final class Findings {
         this.checker = checker;
     }
 
-    /** A promise was broken. */
+    /** Records a violation. */
     public void add(String finding) {
         wrongCount++;
         if (wrong.size() < KEPT_MAX) {
@@ -25,7 +28,7 @@ public final class Findings {
         }
     }
 
-    /** Something cannot be decided; it matters only where nothing is wrong. */
+    /** Records that something could not be checked. This affects the verdict only if there is no violation. */
     public void undecided(String reason) {
         if (undecided.size() < KEPT_MAX) {
             undecided.add(reason);
@@ -36,7 +39,11 @@ public final class Findings {
         return wrong.isEmpty();
     }
 
-    /** The verdict; {@code summary} says what was looked at. */
+    /**
+     * Returns the verdict.
+     *
+     * @param summary what was checked
+     */
     public Verdict verdict(String summary) {
         if (!wrong.isEmpty()) {
             List<String> findings = new ArrayList<>(wrong);

@@ -3,18 +3,18 @@ package io.quorlite.faults.checkers;
 import java.util.List;
 
 /**
- * What a checker decided. Immutable.
+ * The result of a checker. Immutable.
  *
- * @param summary one line: what was looked at, or why nothing could be decided
- * @param findings what is wrong, each in words a person can follow; empty where nothing is
+ * @param summary one line that says what was checked, or why the check was inconclusive
+ * @param findings a description of each violation; empty unless the kind is {@code INVALID}
  */
 public record Verdict(String checker, Kind kind, String summary, List<String> findings) {
     /** The three outcomes; only VALID is a pass. */
     public enum Kind {
         VALID,
-        /** A promise was broken. */
+        /** A guarantee was violated. */
         INVALID,
-        /** The history does not suffice, or the search ran out of time: a failure to decide. */
+        /** The check was inconclusive: the history is insufficient, or the search timed out. */
         UNKNOWN
     }
 
@@ -37,12 +37,12 @@ public record Verdict(String checker, Kind kind, String summary, List<String> fi
         return new Verdict(checker, Kind.UNKNOWN, reason, List.of());
     }
 
-    /** Whether this is a pass: an undecided history is none. */
+    /** Returns whether the check passed. An inconclusive check does not pass. */
     public boolean isValid() {
         return kind == Kind.VALID;
     }
 
-    /** The verdict as text of several lines. */
+    /** Returns the verdict and its findings as multi-line text. */
     public String explanation() {
         StringBuilder text = new StringBuilder(checker + ": " + kind + ": " + summary);
         findings.forEach(finding -> text.append("\n  - ").append(finding));

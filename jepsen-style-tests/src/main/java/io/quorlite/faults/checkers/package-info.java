@@ -1,4 +1,4 @@
-/** What every checker is and says. The checkers themselves are in the packages below, each with its own kind of proof. */
+/** The checker interface and its verdicts. The subpackages contain the checkers, grouped by technique. */
 @NullMarked
 package io.quorlite.faults.checkers;
 

@@ -6,11 +6,15 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * The certificates by which a client of a node is let in, in the node's own directory: they are there when the node has joined,
- * and others when it has joined anew.
+ * The client TLS credentials in a node's {@code pki} directory. They exist once the node has joined, and change if it
+ * rejoins.
  */
 public record ClientKeys(Path pki) {
-    /** @throws IOException if they cannot be read, as while the node is no member */
+    /**
+     * Creates a client TLS context.
+     *
+     * @throws IOException if the files cannot be read, for example while the node is not a member
+     */
     SslContext context() throws IOException {
         return GrpcSslContexts.forClient()
                 .trustManager(pki.resolve("ca.crt").toFile())
@@ -20,7 +24,7 @@ public record ClientKeys(Path pki) {
                 .build();
     }
 
-    /** The same as options of a JDBC URL. */
+    /** Returns the credentials' paths as JDBC URL options. */
     String options() {
         return "cacert=" + pki.resolve("ca.crt") + "&cert=" + pki.resolve("client.crt") + "&key="
                 + pki.resolve("client.key");

@@ -9,11 +9,11 @@ import java.net.ConnectException;
 import java.util.Map;
 
 /**
- * What a call that was not answered well came to. Immutable.
+ * The outcome of a call that returned an error. Immutable.
  *
- * <p>A read has no effect, so it fails. A write fails for certain only with the errors of {@link #REFUSALS}, which etcd
- * gives before it proposes or instead of applying, or where no connection could be made, so that nothing was sent. All
- * else, every timeout and every broken connection, leaves it unknown.
+ * <p>A read has no effect, so it counts as failed. A write has definitely failed only if the connection was refused, or
+ * if the error is in {@link #REFUSALS}, which etcd returns before proposing or instead of applying. After any other
+ * error, including timeouts and broken connections, the outcome is unknown.
  */
 record Ending(Outcome outcome, Failure failure) {
     private static final Map<String, Failure.Kind> REFUSALS = Map.ofEntries(
@@ -30,7 +30,7 @@ record Ending(Outcome outcome, Failure failure) {
             Map.entry("etcdserver: invalid sort option", Failure.Kind.REFUSED),
             Map.entry("etcdserver: mvcc: database space exceeded", Failure.Kind.REFUSED),
             Map.entry("etcdserver: too many requests", Failure.Kind.REFUSED),
-            // Promised to mean that nothing was proposed: a write that shows in spite of it is a finding.
+            // This error guarantees that nothing was proposed. A write that takes effect anyway is a violation.
             Map.entry("etcdserver: no leader", Failure.Kind.REFUSED));
 
     static Ending of(StoreRequest request, StatusRuntimeException error) {
@@ -45,7 +45,7 @@ record Ending(Outcome outcome, Failure failure) {
         return new Ending(isRead(request) ? Outcome.FAIL : Outcome.INFO, new Failure(Failure.Kind.NO_ANSWER, message));
     }
 
-    /** Whether the connection was refused, before there was one to send on. */
+    /** Returns whether the connection was refused, so that the request was never sent. */
     private static boolean neverSent(StatusRuntimeException error) {
         return error.getStatus().getCode() == Status.Code.UNAVAILABLE && error.getCause() instanceof ConnectException;
     }

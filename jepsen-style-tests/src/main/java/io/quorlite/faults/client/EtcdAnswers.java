@@ -12,7 +12,7 @@ import io.quorlite.faults.history.Response;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** etcd's messages as a history's answers. */
+/** Converts etcd's response messages to history records. */
 final class EtcdAnswers {
     private EtcdAnswers() {}
 

@@ -14,7 +14,7 @@ import io.quorlite.faults.history.StoreRequest;
 import io.quorlite.faults.history.WatchSpec;
 import java.nio.charset.StandardCharsets;
 
-/** A history's requests as etcd's messages. Text is one byte a character. */
+/** Converts history requests to etcd's messages. Each character of a string maps to one byte. */
 final class EtcdMessages {
     private EtcdMessages() {}
 

@@ -31,7 +31,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Speaks to one node over one connection, and retries nothing. Thread-safe. */
+/** A client of one node that uses one connection and never retries. Thread-safe. */
 public final class NodeClient implements AutoCloseable {
     private final String node;
     private final String host;
@@ -39,12 +39,16 @@ public final class NodeClient implements AutoCloseable {
     private final @Nullable ClientKeys keys;
     private @Nullable ManagedChannel channel; // guarded by this
 
-    /** A client in plain text. */
+    /** Creates a plaintext client. */
     public NodeClient(String node, String host, int port) {
         this(node, host, port, null);
     }
 
-    /** A client in TLS; {@code keys} need not be there before the first call. */
+    /**
+     * Creates a client.
+     *
+     * @param keys the TLS credentials, whose files need not exist before the first call; null for plaintext
+     */
     public NodeClient(String node, String host, int port, @Nullable ClientKeys keys) {
         this.node = node;
         this.host = host;
@@ -52,7 +56,7 @@ public final class NodeClient implements AutoCloseable {
         this.keys = keys;
     }
 
-    /** The node has become a new one, with other certificates: the next call connects anew. */
+    /** Closes the connection, so that the next call reloads the certificates. Needed after the node has rejoined. */
     public synchronized void renew() {
         close();
         channel = null;
@@ -62,15 +66,15 @@ public final class NodeClient implements AutoCloseable {
         return node;
     }
 
-    /** Where JDBC finds an SQL database at this node. */
+    /** Returns the JDBC URL of an SQL database on this node. */
     String databaseUrl(String database) {
         return "jdbc:quorlite://" + host + ":" + port + "/" + database + (keys == null ? "" : "?" + keys.options());
     }
 
     /**
-     * One call.
+     * Sends one request and returns its response.
      *
-     * @throws StatusRuntimeException what the node or the connection said instead of an answer
+     * @throws StatusRuntimeException if the node returns an error or the connection fails
      */
     public Response call(StoreRequest request, Duration deadline) {
         long millis = deadline.toMillis();
@@ -105,7 +109,7 @@ public final class NodeClient implements AutoCloseable {
         return maintenance(deadline.toMillis()).status(StatusRequest.getDefaultInstance());
     }
 
-    /** A stream of watches. */
+    /** Returns a stub for watch streams. */
     WatchGrpc.WatchStub watches() {
         return WatchGrpc.newStub(connecting());
     }
@@ -128,7 +132,7 @@ public final class NodeClient implements AutoCloseable {
         } else if (request instanceof StoreRequest.LeaseTimeToLive question) {
             LeaseTimeToLiveResponse answer = lease.leaseTimeToLive(
                     LeaseTimeToLiveRequest.newBuilder().setID(question.id()).build());
-            // A lease with less than a second left is told as 0, one that is gone as -1.
+            // A TTL of 0 means that less than a second remains; a missing lease has the TTL -1.
             long left = answer.getTTL() == 0 ? 1 : answer.getTTL();
             return new Response.LeaseResult(answer.getHeader().getRevision(), answer.getID(), left);
         } else if (request instanceof StoreRequest.LeaseKeepAlive keepAlive) {
@@ -165,7 +169,7 @@ public final class NodeClient implements AutoCloseable {
         return MaintenanceGrpc.newBlockingStub(connecting()).withDeadlineAfter(millis, TimeUnit.MILLISECONDS);
     }
 
-    /** A channel that met a dead node waits longer and longer before it tries again; a test wants to know at once. */
+    /** Returns the channel, and skips any reconnect backoff so that a restarted node is reached immediately. */
     private synchronized ManagedChannel connecting() {
         ManagedChannel open = channel == null ? open() : channel;
         channel = open;
@@ -198,7 +202,7 @@ public final class NodeClient implements AutoCloseable {
         }
     }
 
-    /** The first message of a stream, or its end. */
+    /** An observer that completes a future with a stream's first message, or fails it if the stream ends first. */
     private record First<T>(CompletableFuture<T> first) implements StreamObserver<T> {
         @Override
         public void onNext(T message) {

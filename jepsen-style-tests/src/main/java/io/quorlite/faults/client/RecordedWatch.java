@@ -11,7 +11,7 @@ import io.quorlite.faults.history.KeyEvent;
 import io.quorlite.faults.history.WatchSpec;
 import java.util.List;
 
-/** One watch on a stream of its own, every message of it written down. Thread-safe. */
+/** A watch on its own gRPC stream that records every message in the history. Thread-safe. */
 public final class RecordedWatch implements StreamObserver<WatchResponse> {
     private final HistoryRecorder history;
     private final WatchSpec spec;
@@ -38,12 +38,12 @@ public final class RecordedWatch implements StreamObserver<WatchResponse> {
         return watch;
     }
 
-    /** Up to which revision it has told everything. */
+    /** Returns the revision up to which the watch has delivered all events. */
     public synchronized long heardTo() {
         return heardTo;
     }
 
-    /** Where it was refused for having been compacted: the first revision that is left; else 0. */
+    /** Returns the compacted revision if the watch was canceled because of compaction, otherwise 0. */
     public synchronized long compactedTo() {
         return compactedTo;
     }
@@ -52,7 +52,7 @@ public final class RecordedWatch implements StreamObserver<WatchResponse> {
         return ended;
     }
 
-    /** Whether the node has told anything at all. */
+    /** Returns whether the node has confirmed the watch's creation. */
     public synchronized boolean isCreated() {
         return created;
     }
@@ -61,7 +61,7 @@ public final class RecordedWatch implements StreamObserver<WatchResponse> {
         return spec;
     }
 
-    /** Asks for the revision up to which it has told everything. */
+    /** Requests a progress notification. */
     public void askProgress() {
         send(WatchRequest.newBuilder()
                 .setProgressRequest(WatchProgressRequest.getDefaultInstance())
@@ -74,7 +74,7 @@ public final class RecordedWatch implements StreamObserver<WatchResponse> {
                 .build());
     }
 
-    /** The run is over: nothing more of it is written down. */
+    /** Stops recording this watch, at the end of the run. */
     public synchronized void leave() {
         ended = true;
     }
@@ -85,7 +85,7 @@ public final class RecordedWatch implements StreamObserver<WatchResponse> {
                 stream.onNext(request);
             }
         } catch (IllegalStateException e) {
-            end(Kind.BROKEN, 0, 0); // the stream has ended; its observer hears of that, too
+            end(Kind.BROKEN, 0, 0); // the stream has closed; its observer is also notified
         }
     }
 

@@ -10,9 +10,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A worker's connection to an SQL database at its node, used as an application does: opened when it is needed, kept after a
- * conflict, given up after any other failure. The SQLState decides an operation's outcome: a commit that fails with 08007 is
- * unknown, and one that fails with any other state, including 08001 for a lost connection, must not have taken effect. Used by one thread.
+ * A worker's JDBC connection to its node. As in an application, it is opened on demand, reused after a conflict, and
+ * closed after any other failure. A commit that fails with SQLState 08007 has an unknown outcome. A commit that fails
+ * with any other state, including 08001 for a lost connection, must not have taken effect. Not thread-safe.
  */
 public final class SqlClient implements AutoCloseable {
     private static final String DATABASE = "faults";
@@ -20,7 +20,7 @@ public final class SqlClient implements AutoCloseable {
     private static final String OUTCOME_UNKNOWN = "08007";
     private static final int TRIES_MAX = 50;
 
-    /** What an operation asks, and its answer. */
+    /** The JDBC calls of one operation, which produce its response. */
     public interface Work {
         Response on(Connection connection) throws SQLException;
     }
@@ -33,7 +33,7 @@ public final class SqlClient implements AutoCloseable {
         this.worker = worker;
     }
 
-    /** Has the database and what these statements make; they do no harm when they are repeated. */
+    /** Creates the database if necessary and runs the statements, with retries. The statements must be idempotent. */
     public void setUp(List<String> statements) throws InterruptedException {
         SQLException last = null;
         for (int i = 0; i < TRIES_MAX; i++) {
@@ -54,7 +54,10 @@ public final class SqlClient implements AutoCloseable {
         throw new IllegalStateException("no database after " + TRIES_MAX + " tries", last);
     }
 
-    /** An operation that is a transaction: {@code work} within it, and the commit. Null where it was not acknowledged. */
+    /**
+     * Runs {@code work} in a transaction, commits, and records the operation. Returns null if the commit was not
+     * acknowledged.
+     */
     public @Nullable Response transact(WorkloadRequest request, Work work) throws InterruptedException {
         worker.beginAtTurn(request);
         Connection open;
@@ -63,7 +66,7 @@ public final class SqlClient implements AutoCloseable {
             open = connected(false);
             response = work.on(open);
         } catch (SQLException e) {
-            worker.fail("not committed: " + told(e)); // nobody asked for it to be kept, whatever the SQLState
+            worker.fail("not committed: " + told(e)); // no commit was requested, so it has failed whatever the SQLState
             leave(e);
             return null;
         }
@@ -82,7 +85,7 @@ public final class SqlClient implements AutoCloseable {
         return response;
     }
 
-    /** An operation that is a single statement, which reads, outside of transactions; null where it had no answer. */
+    /** Runs a read-only statement in auto-commit mode and records the operation. Returns null if it failed. */
     public @Nullable Response read(WorkloadRequest request, Work work) throws InterruptedException {
         worker.beginAtTurn(request);
         Response response;
@@ -97,7 +100,7 @@ public final class SqlClient implements AutoCloseable {
         return response;
     }
 
-    /** The same at this node and no other, which may need a moment. */
+    /** Retries a {@link #read} on the worker's current node until it succeeds or the attempts run out. */
     public void readHere(WorkloadRequest request, Work work) throws InterruptedException {
         int here = worker.node();
         for (int i = 0; i < TRIES_MAX && read(request, work) == null; i++) {
@@ -149,7 +152,7 @@ public final class SqlClient implements AutoCloseable {
             try {
                 open.close();
             } catch (SQLException e) {
-                // it was broken, and is no longer used
+                // the connection was broken and is discarded anyway
             }
         }
     }

@@ -13,8 +13,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One sequential client: at most one call outstanding, each written down before it is sent and after it has ended. After an
- * unknown outcome it goes on under a new process number, at another node. Used by one thread.
+ * A sequential client with at most one call in flight. It records each call's invocation and completion. After an
+ * unknown outcome it continues under a new process number, on a random node. Not thread-safe.
  */
 public final class Worker implements AutoCloseable {
     private static final int REST_MILLIS_MAX = 200;
@@ -29,17 +29,17 @@ public final class Worker implements AutoCloseable {
     private int workloadProcess = -1;
     private final SqlClient sql = new SqlClient(this);
 
-    /** The clients of a cluster's nodes, by number. */
+    /** The clients of a cluster's nodes, by node index. */
     public interface Cluster {
         int size();
 
         NodeClient client(int node);
 
-        /** Waits for this worker's turn, so that all together do not ask too fast. */
+        /** Blocks until the rate limit that all workers share allows another call. */
         void awaitTurn() throws InterruptedException;
     }
 
-    /** What became of a call: an answer, or the reason that there is none. */
+    /** The outcome of a call, with its response or its failure. */
     public record Result(
             Outcome outcome,
             @Nullable Response response,
@@ -52,7 +52,7 @@ public final class Worker implements AutoCloseable {
             return outcome == Outcome.INFO;
         }
 
-        /** The answer of a call that is ok. */
+        /** Returns the response. The call must have succeeded. */
         public Response answer() {
             if (response == null) {
                 throw new IllegalStateException("no answer: " + this);
@@ -86,12 +86,12 @@ public final class Worker implements AutoCloseable {
         return cluster.client(node).node();
     }
 
-    /** The number of the node that the next call goes to. */
+    /** Returns the index of the node that receives the next call. */
     public int node() {
         return node;
     }
 
-    /** Sends the following calls to {@code node}, until one of them goes wrong. */
+    /** Sends subsequent calls to {@code node}, until a call fails. */
     public void goTo(int node) {
         this.node = node;
     }
@@ -101,7 +101,7 @@ public final class Worker implements AutoCloseable {
         node = (node + 1) % cluster.size();
     }
 
-    /** Its connection to the SQL database. */
+    /** Returns this worker's SQL client. */
     public SqlClient sql() {
         return sql;
     }
@@ -110,19 +110,19 @@ public final class Worker implements AutoCloseable {
         return cluster.client(node).databaseUrl(database);
     }
 
-    /** Goes to any node, after a moment: one that is down says so at once, again and again. */
+    /** Switches to a random node and backs off briefly, because calls to a stopped node fail immediately. */
     void moveOn() throws InterruptedException {
         node = random.nextInt(cluster.size());
         TimeUnit.MILLISECONDS.sleep(random.nextInt(REST_MILLIS_MAX));
     }
 
-    /** One call, when it is this worker's turn. */
+    /** Makes and records one call, subject to the rate limit. */
     public Result call(StoreRequest request) throws InterruptedException {
         cluster.awaitTurn();
         Result result = callNow(request, deadline);
         if (result.failure() != null && result.failure().kind() == Failure.Kind.REFUSED) {
             TimeUnit.MILLISECONDS.sleep(
-                    random.nextInt(REST_MILLIS_MAX)); // a node that is down says so at once, again and again
+                    random.nextInt(REST_MILLIS_MAX)); // back off: calls to a stopped node fail immediately
         }
         return result;
     }
@@ -136,7 +136,7 @@ public final class Worker implements AutoCloseable {
         return result.answer();
     }
 
-    /** One call, at once. */
+    /** Makes and records one call, bypassing the rate limit. */
     public Result callNow(StoreRequest request, Duration limit) {
         NodeClient client = cluster.client(node);
         history.invoked(process, client.node(), request);
@@ -149,7 +149,7 @@ public final class Worker implements AutoCloseable {
         }
     }
 
-    /** An operation of a workload begins; the calls that it is made of follow. */
+    /** Records the start of a workload operation. The store calls that it consists of are recorded separately. */
     public void begin(WorkloadRequest request) {
         if (workloadProcess < 0) {
             workloadProcess = history.newProcess();
@@ -157,29 +157,29 @@ public final class Worker implements AutoCloseable {
         history.invoked(workloadProcess, nodeName(), request);
     }
 
-    /** An operation that no calls of the store belong to begins, when it is this worker's turn. */
+    /** Waits for the rate limit, then records the start of a workload operation that makes no store calls. */
     void beginAtTurn(WorkloadRequest request) throws InterruptedException {
         cluster.awaitTurn();
         begin(request);
     }
 
-    /** The workload's operation took effect. */
+    /** Records that the workload operation succeeded. */
     public void succeed(Response response) {
         history.ok(workloadProcess, response);
     }
 
-    /** The workload's operation took no effect. */
+    /** Records that the workload operation had no effect. */
     public void fail(String why) {
         history.failed(workloadProcess, new Failure(Failure.Kind.REFUSED, why));
     }
 
-    /** The workload's operation may have taken effect. */
+    /** Records that the workload operation's outcome is unknown. */
     public void lose(String why) {
         history.unknown(workloadProcess, new Failure(Failure.Kind.NO_ANSWER, why));
         workloadProcess = -1;
     }
 
-    /** The workload's operation did not succeed, for a call of it that ended so. */
+    /** Records the workload operation as failed or unknown, according to its unsuccessful store call. */
     public void endLike(Result call) {
         String why = call.failure() == null ? "" : call.failure().message();
         if (call.isInfo()) {

@@ -1,6 +1,6 @@
 /**
- * Clients that hide nothing: raw gRPC stubs without retries, every call and every watch message written down with what is
- * known of its outcome.
+ * Recording clients: raw gRPC stubs without retries, which log every call, its outcome and every watch message to the
+ * history.
  */
 @NullMarked
 package io.quorlite.faults.client;

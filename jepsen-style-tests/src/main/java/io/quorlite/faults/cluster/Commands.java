@@ -3,14 +3,14 @@ package io.quorlite.faults.cluster;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 
-/** Commands of the operating system. */
+/** Runs operating system commands. */
 public final class Commands {
     private Commands() {}
 
     /**
-     * Runs a command to its end and returns what it printed.
+     * Runs a command to completion and returns its output.
      *
-     * @throws IOException if it cannot be run, or ends with another code than 0
+     * @throws IOException if the command cannot be started or exits with a non-zero code
      */
     public static String run(String... command) throws IOException, InterruptedException {
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
@@ -23,7 +23,7 @@ public final class Commands {
         return output;
     }
 
-    /** Whether a command runs and ends with 0. */
+    /** Runs a command and returns whether it exited with 0. */
     public static boolean succeeds(String... command) throws InterruptedException {
         try {
             run(command);
@@ -33,7 +33,7 @@ public final class Commands {
         }
     }
 
-    /** Whether a program is on the path. */
+    /** Returns whether a program is on the {@code PATH}. */
     public static boolean has(String program) throws InterruptedException {
         return succeeds("sh", "-c", "command -v " + program);
     }

@@ -21,28 +21,29 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Members of one cluster, each a process, whose links, disks and clocks can be harmed. Workers and the nemesis use it at the
- * same time; only the nemesis starts and stops nodes.
+ * A cluster of node processes with fault injection for links, disks and clocks. Workers and the nemesis use it
+ * concurrently; only the nemesis starts and stops nodes.
  */
 public final class FaultCluster implements Worker.Cluster, AutoCloseable {
     private static final Duration STATUS_DEADLINE = Duration.ofSeconds(1);
     private static final long DISK_BYTES = 256L << 20;
-    /** {@code init} and {@code join} want as much as the other is in all to be free. */
+    /** Larger than {@code DISK_BYTES}, because {@code init} and {@code join} require that much free space. */
     private static final long JOINING_DISK_BYTES = 384L << 20;
 
     private static final int CLIENT_PORT = 2379;
 
     /**
-     * What is started.
+     * The configuration of a cluster.
      *
-     * @param launcher the node agent's
-     * @param folder where everything of the run is: {@code logs} of the nodes, their {@code data} or their disks
-     * @param disks whether each node gets a file system of its own
-     * @param clocks whether each node gets a clock of its own
-     * @param joining whether it is made by {@code init} and {@code join}, so that members can go and come, in TLS; its links
-     *     are then out of reach
+     * @param launcher the {@code node-agent} launcher
+     * @param folder the run's folder, for the nodes' {@code logs} and their {@code data} or disk images
+     * @param disks whether each node gets its own file system
+     * @param clocks whether each node gets its own wall clock
+     * @param rate the maximum calls per second of all workers together
+     * @param joining whether the cluster is created with {@code init} and {@code join}, which allows membership
+     *     changes; it then uses TLS, so link faults are unavailable
      * @param commands whether {@link #command} is used, which needs a short path for the nodes' sockets
-     * @param javaOptions further options for the JVM of each node, by its number; empty for none
+     * @param javaOptions additional JVM options by node index; empty for none
      */
     public record Plan(
             Path launcher,
@@ -98,7 +99,7 @@ public final class FaultCluster implements Worker.Cluster, AutoCloseable {
         }
     }
 
-    /** Nodes that know each other from their command lines, in plain text, through {@link PeerNetwork}. */
+    /** Creates nodes with a static member list, connected in plaintext through a {@link PeerNetwork}. */
     private PeerNetwork staticMembers() throws IOException, InterruptedException {
         List<Integer> clientPorts = FreePorts.draw(plan.nodes());
         List<Integer> peerPorts = FreePorts.draw(plan.nodes());
@@ -137,18 +138,21 @@ public final class FaultCluster implements Worker.Cluster, AutoCloseable {
         return node;
     }
 
-    /** Not in the run's folder, whose path is too long for a socket's; a link there leads to it. */
+    /**
+     * Creates a temporary parent of the data directories, linked from the run's folder, whose own path is too long for
+     * a Unix socket.
+     */
     private Path temporaryHome() throws IOException {
         Path made = Files.createTempDirectory("faults");
         Files.createSymbolicLink(plan.folder().resolve("data"), made);
         return made;
     }
 
-    /** Whoever ends the harness, with Ctrl-C say, ends the nodes, and leaves no file system mounted. */
+    /** Kills all nodes and unmounts their file systems. Also runs as a shutdown hook, for example after Ctrl-C. */
     private void stopAll() {
         try {
             for (NodeProcess node : nodes) {
-                node.kill(); // also one that stands still
+                node.kill(); // also works on a paused process
             }
             if (joining != null) {
                 joining.killBackground();
@@ -188,7 +192,11 @@ public final class FaultCluster implements Worker.Cluster, AutoCloseable {
         return nodes.get(node);
     }
 
-    /** The links between members. @throws IllegalStateException where they are out of reach */
+    /**
+     * Returns the proxied links between members.
+     *
+     * @throws IllegalStateException if the members use TLS
+     */
     public PeerNetwork network() {
         if (network == null) {
             throw new IllegalStateException("members speak TLS with each other");
@@ -196,7 +204,11 @@ public final class FaultCluster implements Worker.Cluster, AutoCloseable {
         return network;
     }
 
-    /** How members go and come. @throws IllegalStateException where they cannot */
+    /**
+     * Returns the commands for membership changes.
+     *
+     * @throws IllegalStateException if the membership is static
+     */
     public Joining joining() {
         if (joining == null) {
             throw new IllegalStateException("the members of this cluster are fixed");
@@ -229,7 +241,7 @@ public final class FaultCluster implements Worker.Cluster, AutoCloseable {
         return plan.folder();
     }
 
-    /** The node's own file system; only where the plan says that there is one. */
+    /** Returns the node's file system. Requires a plan with {@code disks}. */
     public LoopDisk disk(int node, String forWhat) {
         LoopDisk disk = disks.get(node);
         if (disk == null) {
@@ -238,12 +250,12 @@ public final class FaultCluster implements Worker.Cluster, AutoCloseable {
         return disk;
     }
 
-    /** The node's own wall clock; only where the plan says that there is one. */
+    /** Returns the node's wall clock. Requires a plan with {@code clocks}. */
     public WallClock clock(int node) {
         return clocks.get(node);
     }
 
-    /** Starts every node that does not run; the first time, makes the cluster; later, whoever was removed joins again. */
+    /** Starts all stopped nodes. The first call creates the cluster; later calls also rejoin removed members. */
     public void startAll() throws IOException, InterruptedException {
         if (joining != null && !joining.isMember(0) && !joining.isMember(1)) {
             joining.found();
@@ -253,7 +265,7 @@ public final class FaultCluster implements Worker.Cluster, AutoCloseable {
         }
     }
 
-    /** Starts a node that does not run; one that was removed joins again. */
+    /** Starts the node if it is stopped, or rejoins it if it was removed. */
     public void start(int node) throws IOException, InterruptedException {
         if (joining != null && !joining.isMember(node)) {
             joining.rejoin(node);
@@ -263,7 +275,7 @@ public final class FaultCluster implements Worker.Cluster, AutoCloseable {
         }
     }
 
-    /** One that was removed joins again, if the cluster lets it in without delay; false where it does not. */
+    /** Makes one attempt to rejoin a removed member, and returns whether it succeeded. */
     public boolean tryRejoin(int node) throws IOException, InterruptedException {
         try {
             joining().rejoin(node, Duration.ZERO);
@@ -274,7 +286,7 @@ public final class FaultCluster implements Worker.Cluster, AutoCloseable {
         return true;
     }
 
-    /** The term and the leader that a node believes in; null where it does not answer. */
+    /** Returns a node's status, or null if it does not respond. */
     public @Nullable StatusResponse status(int node) {
         try {
             return clients.get(node).status(STATUS_DEADLINE);
@@ -283,7 +295,7 @@ public final class FaultCluster implements Worker.Cluster, AutoCloseable {
         }
     }
 
-    /** The member that says of itself that it leads, in the highest term of those; -1 where none does. */
+    /** Returns the index of the node that claims leadership in the highest term, or -1 if no node does. */
     public int leader() {
         int leader = -1;
         long term = 0;
@@ -299,7 +311,7 @@ public final class FaultCluster implements Worker.Cluster, AutoCloseable {
         return leader;
     }
 
-    /** Waits until there is a leader, and returns it; -1 where there is none for long. */
+    /** Waits for a leader and returns its index, or -1 after the timeout. */
     public int awaitLeader(Duration limit) throws InterruptedException {
         long deadline = System.nanoTime() + limit.toNanos();
         int leader = leader();
@@ -310,7 +322,7 @@ public final class FaultCluster implements Worker.Cluster, AutoCloseable {
         return leader;
     }
 
-    /** Waits until every node that runs answers and knows a leader, but not for longer than {@code limit}. */
+    /** Waits at most {@code limit} until every running node responds and knows a leader. */
     public void awaitRecovery(Duration limit) throws InterruptedException {
         long deadline = System.nanoTime() + limit.toNanos();
         while (System.nanoTime() < deadline && !isRecovered()) {
@@ -328,9 +340,9 @@ public final class FaultCluster implements Worker.Cluster, AutoCloseable {
         return true;
     }
 
-    /** Waits until {@code members} know a leader and have applied all that it had committed. */
+    /** Waits until {@code members} know a leader and have applied the leader's current commit index. */
     public void awaitHealth(List<Integer> members, Duration limit) throws InterruptedException {
-        int leader = awaitLeader(limit); // asked once: it may be gone the next moment
+        int leader = awaitLeader(limit); // query once: the leader may change at any time
         if (leader < 0) {
             throw new AssertionError("waited " + limit.toSeconds() + " s in vain for: a leader");
         }

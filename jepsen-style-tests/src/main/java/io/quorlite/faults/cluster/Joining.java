@@ -15,14 +15,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster made by the commands that a user types ({@code init}, {@code add-node}, {@code join}), whose members go and come
- * by them. The commands start nodes in the background; here those are stopped again and run as processes of the harness. Each
- * node has a loopback address of its own and the usual ports, and speaks TLS. Used by one thread at a time.
+ * Creates a cluster and changes its membership with the operator's commands ({@code init}, {@code add-node},
+ * {@code join}). Nodes that these commands start in the background are stopped and restarted as child processes of the
+ * harness. Each node has its own loopback address, uses the default ports, and uses TLS. Not thread-safe.
  */
 public final class Joining {
     private static final Duration JOIN_LIMIT = Duration.ofSeconds(60);
     private static final int PAUSE_MILLIS = 500;
-    /** The exit code of a command that got no answer. */
+    /** The exit code of a command whose outcome is unknown. */
     private static final int OUTCOME_UNKNOWN = 8;
 
     private static final int REMOVALS_MAX = 10;
@@ -32,10 +32,14 @@ public final class Joining {
     private final List<NodeProcess> nodes;
     private final String network;
     private final boolean[] joined;
-    private final @Nullable String[] tokens; // of joins that were begun and have not come to an end
+    private final @Nullable String[] tokens; // the tokens of unfinished joins
     private int joins;
 
-    /** @param nodes that do not run yet, with an empty data directory each */
+    /**
+     * Creates an instance.
+     *
+     * @param nodes stopped nodes with empty data directories
+     */
     Joining(Path launcher, Path logs, List<NodeProcess> nodes, String network) {
         this.launcher = launcher;
         this.logs = logs;
@@ -45,23 +49,23 @@ public final class Joining {
         this.tokens = new String[nodes.size()];
     }
 
-    /** A loopback network drawn by lot. */
+    /** Returns a random loopback network prefix. */
     static String drawNetwork() {
         Random random = new Random();
         return "127." + (10 + random.nextInt(200)) + "." + random.nextInt(250) + ".";
     }
 
-    /** The address of the node with this number in {@code network}. */
+    /** Returns the address of the node with this index in {@code network}. */
     static String address(String network, int node) {
         return network + (11 + node);
     }
 
-    /** Whether this node is a member as far as is known here. */
+    /** Returns whether the harness considers this node a member. */
     public boolean isMember(int node) {
         return joined[node];
     }
 
-    /** Makes the cluster, and leaves its nodes running. */
+    /** Creates the cluster and leaves its nodes running. */
     void found() throws IOException, InterruptedException {
         within(0, JOIN_LIMIT, () -> {
             empty(nodes.get(0).dataDirectory());
@@ -73,21 +77,25 @@ public final class Joining {
     }
 
     /**
-     * A member leaves for good, by a command to another; false where that is refused, as when a majority would be at risk.
+     * Removes a member through another member. Returns false if that is rejected, for example because it would endanger
+     * the quorum.
      */
     public boolean remove(int node) throws IOException, InterruptedException {
         for (int other = 0; other < nodes.size(); other++) {
             boolean asks = other != node && joined[other] && nodes.get(other).isAlive();
             if (asks && removedBy(other, node)) {
                 joined[node] = false;
-                nodes.get(node).kill(); // it stops by itself, but need not be waited for: its data is of no more use
+                nodes.get(node).kill(); // it would exit on its own, but its data is no longer needed
                 return true;
             }
         }
         return false;
     }
 
-    /** Where the command does not know what became of it, it is given again, until it does. */
+    /**
+     * Runs {@code remove-node} on a member, and retries while the outcome is unknown. Returns whether the node was
+     * removed.
+     */
     private boolean removedBy(int member, int node) throws IOException, InterruptedException {
         Command removal = ask(member, "remove-node", name(node), "--yes");
         for (int again = 0; removal.exitCode() == OUTCOME_UNKNOWN && again < REMOVALS_MAX; again++) {
@@ -100,7 +108,10 @@ public final class Joining {
         return removal.exitCode() == 0;
     }
 
-    /** Has a member take a vote ({@code promote}), give it back ({@code demote}), or lead ({@code move-leader}). */
+    /**
+     * Runs {@code promote}, {@code demote} or {@code move-leader} for a node, and returns whether the command
+     * succeeded.
+     */
     public boolean tell(String command, int node, String... options) throws IOException, InterruptedException {
         for (int other = 0; other < nodes.size(); other++) {
             if (joined[other] && nodes.get(other).isAlive()) {
@@ -113,15 +124,15 @@ public final class Joining {
     }
 
     /**
-     * A node that was removed joins anew, with nothing: it is sent a copy of the database.
+     * Rejoins a removed node with an empty data directory, so that it needs a snapshot.
      *
-     * @throws AssertionError if the cluster does not let it in for a minute
+     * @throws AssertionError if the join does not succeed within a minute
      */
     void rejoin(int node) throws IOException, InterruptedException {
         rejoin(node, JOIN_LIMIT);
     }
 
-    /** The same for as long as {@code limit}, but at least once. */
+    /** Rejoins a removed node, retrying for {@code limit}. Makes at least one attempt. */
     void rejoin(int node, Duration limit) throws IOException, InterruptedException {
         within(node, limit, () -> join(node, anyMemberBut(node)));
     }
@@ -135,7 +146,7 @@ public final class Joining {
         throw new AssertionError("no member runs that " + name(node) + " could join by");
     }
 
-    /** One that did not come to its end is begun again as it was: its place in the cluster is kept for it. */
+    /** Joins a node. An unfinished join is resumed with its token, because the cluster has reserved its membership. */
     private void join(int node, int by) throws IOException, InterruptedException {
         String token = tokens[node];
         if (token == null) {
@@ -157,7 +168,10 @@ public final class Joining {
         tokens[node] = null;
     }
 
-    /** Makes a node a member, again where the disk or the cluster is too busy; then it runs as a process of the harness. */
+    /**
+     * Retries an {@code init} or {@code join} until {@code limit}, then restarts the node as a child process of the
+     * harness.
+     */
     private void within(int node, Duration limit, Attempt attempt) throws IOException, InterruptedException {
         long deadline = System.nanoTime() + limit.toNanos();
         while (!joined[node]) {
@@ -204,7 +218,7 @@ public final class Joining {
         }
     }
 
-    /** Kills what the commands may have left running in the background. */
+    /** Kills any nodes that the commands left running in the background. */
     void killBackground() throws IOException {
         for (NodeProcess node : nodes) {
             Path pid = node.dataDirectory().resolve("run").resolve("pid");

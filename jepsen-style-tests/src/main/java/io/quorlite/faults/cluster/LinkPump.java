@@ -8,10 +8,13 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** One direction of one connection: a thread that reads, a thread that writes when rules and delay allow. */
+/**
+ * Forwards one direction of a proxied connection. One thread reads, and another writes when the link rules and the
+ * delay allow.
+ */
 final class LinkPump {
     private static final int CHUNK_BYTES = 16 << 10;
-    /** Beyond this the sender feels the pressure, as it would of a full window. */
+    /** The queue's capacity. A full queue applies backpressure, like a full TCP window. */
     private static final int CHUNKS_MAX = 256;
 
     private record Chunk(byte[] bytes, long dueNanos) {}
@@ -49,7 +52,7 @@ final class LinkPump {
                     read = -1;
                 }
                 long due = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(rules.delayMillis(from, to));
-                // An empty chunk tells the other thread of the end: that travels no faster than the bytes before it.
+                // An empty chunk signals the end of the stream, which must not overtake earlier bytes.
                 chunks.put(new Chunk(Arrays.copyOf(buffer, Math.max(0, read)), due));
             }
         } catch (InterruptedException e) {
@@ -68,7 +71,7 @@ final class LinkPump {
             }
             rules.awaitPassage(from, to);
         } catch (IOException e) {
-            // the receiver is gone: so shall the sender be
+            // the receiver has disconnected; close the sender too
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {

@@ -2,7 +2,7 @@ package io.quorlite.faults.cluster;
 
 import java.util.Arrays;
 
-/** What becomes of the bytes from each member to each other one. Thread-safe. */
+/** The injected blocks and delays of each directed link between members. Thread-safe. */
 public final class LinkRules {
     private final boolean[][] held;
     private final long[][] delayMillis;
@@ -12,17 +12,17 @@ public final class LinkRules {
         delayMillis = new long[members][members];
     }
 
-    /** From now on nothing that {@code from} sends arrives at {@code to}; it is kept until {@link #heal}. */
+    /** Blocks the link from {@code from} to {@code to}. Its data is buffered until {@link #heal}. */
     public synchronized void hold(int from, int to) {
         held[from][to] = true;
     }
 
-    /** From now on what {@code from} sends arrives at {@code to} so much later. */
+    /** Delays all data from {@code from} to {@code to} by {@code millis}. */
     public synchronized void delay(int from, int to, long millis) {
         delayMillis[from][to] = millis;
     }
 
-    /** Everything passes again, and what was kept arrives. */
+    /** Removes all blocks and delays. Buffered data is delivered. */
     public synchronized void heal() {
         for (int from = 0; from < held.length; from++) {
             Arrays.fill(held[from], false);
@@ -35,7 +35,7 @@ public final class LinkRules {
         return delayMillis[from][to];
     }
 
-    /** Returns once bytes pass from {@code from} to {@code to}. */
+    /** Waits until the link from {@code from} to {@code to} is not blocked. */
     synchronized void awaitPassage(int from, int to) throws InterruptedException {
         while (held[from][to]) {
             wait();

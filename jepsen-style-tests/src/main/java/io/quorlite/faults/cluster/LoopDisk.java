@@ -7,11 +7,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /**
- * An ext4 file system of its own for one node, in a file that is mounted by loop: it can lose its power and it can be full.
- * Needs root. Not thread-safe.
+ * A loop-mounted ext4 file system for one node, which can simulate a power loss or a full disk. Needs root. Not
+ * thread-safe.
  */
 public final class LoopDisk implements AutoCloseable {
-    /** EXT4_IOC_SHUTDOWN with EXT4_GOING_FLAGS_NOLOGFLUSH: the file system stops at once, its journal unwritten. */
+    /** The number of attempts to fill the disk while a node writes to it. */
     private static final int FILL_TRIES_MAX = 10;
 
     private static final String SHUTDOWN =
@@ -20,7 +20,7 @@ public final class LoopDisk implements AutoCloseable {
     private final Path image;
     private final Path mount;
 
-    /** Makes and mounts a new file system. */
+    /** Creates and mounts a file system. */
     public LoopDisk(Path image, Path mount, long bytes) throws IOException, InterruptedException {
         this.image = image;
         this.mount = mount;
@@ -34,7 +34,11 @@ public final class LoopDisk implements AutoCloseable {
         return mount;
     }
 
-    /** The power fails: what was not synced is gone. The node's process must be killed before {@link #powerOn}. */
+    /**
+     * Simulates a power loss, which discards unsynced data: {@code EXT4_IOC_SHUTDOWN} with
+     * {@code EXT4_GOING_FLAGS_NOLOGFLUSH} stops the file system without flushing its journal. Kill the node before
+     * {@link #powerOn}.
+     */
     public void powerOff() throws IOException, InterruptedException {
         Commands.run("perl", "-e", SHUTDOWN, mount.toString());
     }
@@ -45,7 +49,7 @@ public final class LoopDisk implements AutoCloseable {
         mount();
     }
 
-    /** Leaves no more than {@code bytesLeft}, by a file that takes the rest. A node that takes some meanwhile is no hindrance. */
+    /** Allocates a file that leaves at most {@code bytesLeft} free. Retries if the node consumes space concurrently. */
     public void fill(long bytesLeft) throws IOException, InterruptedException {
         boolean taken = false;
         for (int tries = 0; !taken && tries < FILL_TRIES_MAX; tries++) {
@@ -67,7 +71,7 @@ public final class LoopDisk implements AutoCloseable {
         return mount.resolve("balloon");
     }
 
-    /** Background commits are put off, so that what is not synced is lost for certain. */
+    /** Mounts with a long journal commit interval, so that a power loss reliably discards unsynced data. */
     private void mount() throws IOException, InterruptedException {
         Commands.run("mount", "-o", "loop,commit=600", image.toString(), mount.toString());
     }

@@ -14,9 +14,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The links between members, as TCP proxies: each member is known to the others by a port of this, behind which every
- * connection passes through rules for its two directions. Who dials is read from the hello that begins a connection, so
- * links must not be encrypted. Thread-safe.
+ * TCP proxies for the links between members. Peers reach each member through a proxy port, which applies the link rules
+ * to both directions of a connection. The proxy reads the sender's id from the connection's hello message, so links
+ * must not be encrypted. Thread-safe.
  */
 public final class PeerNetwork implements AutoCloseable {
     private static final int HELLO_BYTES = 32;
@@ -26,13 +26,17 @@ public final class PeerNetwork implements AutoCloseable {
     private final LinkRules rules;
     private final List<ServerSocket> doors = new ArrayList<>();
     private final List<Integer> targets;
-    /** Members by their ids, learned from the hellos they are sent. */
+    /** Node indexes by member id, learned from the hello messages that each member receives. */
     private final Map<Long, Integer> members = new ConcurrentHashMap<>();
 
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
 
-    /** @param targets the ports that the members really listen on */
+    /**
+     * Starts the proxies.
+     *
+     * @param targets the members' actual peer ports
+     */
     public PeerNetwork(List<Integer> targets) throws IOException {
         this.targets = List.copyOf(targets);
         this.rules = new LinkRules(targets.size());
@@ -44,7 +48,7 @@ public final class PeerNetwork implements AutoCloseable {
         }
     }
 
-    /** The port by which other members reach {@code member}. */
+    /** Returns the proxy port through which peers reach {@code member}. */
     public int port(int member) {
         return doors.get(member).getLocalPort();
     }
@@ -53,7 +57,7 @@ public final class PeerNetwork implements AutoCloseable {
         return rules;
     }
 
-    /** Breaks every connection there is with a reset. */
+    /** Closes all open connections with a TCP reset. */
     public void resetAll() {
         open.forEach(PeerNetwork::reset);
     }
@@ -64,7 +68,7 @@ public final class PeerNetwork implements AutoCloseable {
                 Socket socket = door.accept();
                 start("peer-link-to-" + member, () -> serve(socket, member));
             } catch (IOException e) {
-                return; // the door was closed
+                return; // the server socket was closed
             }
         }
     }
@@ -77,7 +81,7 @@ public final class PeerNetwork implements AutoCloseable {
             new DataInputStream(dialer.getInputStream()).readFully(hello);
             members.put(ByteBuffer.wrap(hello).getLong(TO_OFFSET), to);
             int from = awaitMember(ByteBuffer.wrap(hello).getLong(FROM_OFFSET));
-            // Only now: a link that carries nothing accepts connections and is silent.
+            // Wait after accepting: a blocked link accepts connections but forwards nothing.
             rules.awaitPassage(from, to);
             Socket target = new Socket();
             open.add(target);
@@ -94,7 +98,10 @@ public final class PeerNetwork implements AutoCloseable {
         }
     }
 
-    /** A member is known once it has been dialled itself, which its peers do as soon as they run. */
+    /**
+     * Waits until a member's id is known. That happens when a peer first connects to the member, which peers do at
+     * startup.
+     */
     private int awaitMember(long id) throws InterruptedException, IOException {
         for (int i = 0; i < 500 && !closed; i++) {
             Integer member = members.get(id);
@@ -116,7 +123,7 @@ public final class PeerNetwork implements AutoCloseable {
             socket.setSoLinger(true, 0);
             socket.close();
         } catch (IOException e) {
-            return; // it was gone already
+            return; // already closed
         }
     }
 

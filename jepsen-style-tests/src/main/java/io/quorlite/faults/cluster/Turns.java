@@ -2,7 +2,7 @@ package io.quorlite.faults.cluster;
 
 import java.util.concurrent.TimeUnit;
 
-/** Deals out turns at a bounded rate; turns that nobody took are not made up for. Thread-safe. */
+/** A rate limiter without bursts: unused permits do not accumulate. Thread-safe. */
 final class Turns {
     private final long spaceNanos;
     private long nextNanos = System.nanoTime();

@@ -17,11 +17,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A wall clock that processes started with its {@link #environment} have for their own: it can jump and run at another speed while they run.
- * Their monotonic clock is the machine's. Not thread-safe.
+ * A fake wall clock for processes that are started with its {@link #environment}. It can jump or change speed while
+ * they run. The monotonic clock is unaffected. Not thread-safe.
  *
- * <p>It is a small library put before libc, not libfaketime: with that one, either every timed wait of a JVM returns at once, or waits until a
- * moment never end ({@code FAKETIME_FORCE_MONOTONIC_FIX} 1 and 0; version 0.9.10 with glibc 2.36).
+ * <p>It uses a small preloaded library instead of libfaketime. With libfaketime 0.9.10 and glibc 2.36, either all timed
+ * waits of a JVM return immediately ({@code FAKETIME_FORCE_MONOTONIC_FIX=1}), or waits for a deadline never return (0).
  */
 public final class WallClock {
     private static final int OFFSET = 0;
@@ -34,10 +34,10 @@ public final class WallClock {
     private final Path file;
 
     /**
-     * A clock that is right at first.
+     * Creates a clock that initially shows the real time.
      *
-     * @param library made by {@link #compile}
-     * @param file that holds what is wrong with the clock; kept while processes use it
+     * @param library the result of {@link #compile}
+     * @param file stores the clock's offset and speed; must exist while processes use the clock
      */
     public WallClock(Path library, Path file) throws IOException {
         this.library = library;
@@ -58,7 +58,7 @@ public final class WallClock {
         return library;
     }
 
-    /** Why processes do not have the clock that they are given, in words; null where they have. */
+    /** Tests the library. Returns an error message, or null if it shifts a process's clock. */
     public static @Nullable String problem(Path library) throws IOException, InterruptedException {
         WallClock clock = new WallClock(library, library.resolveSibling("probe.clock"));
         clock.set(Duration.ofSeconds(100).minusSeconds(Instant.now().getEpochSecond()), 1);
@@ -70,19 +70,19 @@ public final class WallClock {
         return told.matches("1[0-9][0-9]") ? null : "a library put before libc does not move the clock: " + told;
     }
 
-    /** What a process needs in its environment to have this clock. */
+    /** Returns the environment variables that make a process use this clock. */
     public Map<String, String> environment() {
         return Map.of("LD_PRELOAD", library.toString(), "WALLCLOCK", file.toString());
     }
 
     /**
-     * From now on the clock is {@code offset} ahead of the true one, and goes {@code speed} times as fast.
+     * Sets the clock {@code offset} ahead of the real time, running {@code speed} times as fast.
      *
-     * @param speed above 0; 1 is right
+     * @param speed a positive factor; 1 is normal speed
      */
     public void set(Duration offset, double speed) {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
-            write(channel, SPEED, MILLION); // first: no look in between may count another speed from the wrong moment
+            write(channel, SPEED, MILLION); // reset first, so that no reader applies a speed from the wrong start time
             Instant now = Instant.now();
             write(channel, SINCE, Math.addExact(now.getEpochSecond() * 1_000_000_000L, now.getNano()));
             write(channel, OFFSET, offset.toNanos());

@@ -1,4 +1,4 @@
-/** The cluster under test: its processes, the links between them, the disks below them, and the clients that speak to it. */
+/** The cluster under test: its processes, links, disks and clients. */
 @NullMarked
 package io.quorlite.faults.cluster;
 

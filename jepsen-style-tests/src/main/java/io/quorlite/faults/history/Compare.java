@@ -1,13 +1,13 @@
 package io.quorlite.faults.history;
 
 /**
- * One condition of a transaction, on every key of a range. Immutable.
+ * One comparison of a transaction, applied to every key of a range. Immutable.
  *
- * @param number what is compared with, where the target is a number
- * @param text what is compared with, where the target is the value
+ * @param number the operand if the target is numeric
+ * @param text the operand if the target is the value
  */
 public record Compare(Target target, Relation relation, KeyRange range, long number, String text) {
-    /** The part of a key's version that is looked at. */
+    /** The field that is compared. */
     public enum Target {
         VERSION,
         CREATE,
@@ -16,14 +16,14 @@ public record Compare(Target target, Relation relation, KeyRange range, long num
         VALUE
     }
 
-    /** How the key's part must stand to the given one. */
+    /** The comparison operator. */
     public enum Relation {
         EQUAL,
         NOT_EQUAL,
         GREATER,
         LESS;
 
-        /** Whether a comparison that gave {@code sign} satisfies this relation. */
+        /** Returns whether a {@code compareTo} result of {@code sign} satisfies this relation. */
         public boolean holds(int sign) {
             return switch (this) {
                 case EQUAL -> sign == 0;

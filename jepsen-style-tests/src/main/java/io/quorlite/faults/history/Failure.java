@@ -1,18 +1,18 @@
 package io.quorlite.faults.history;
 
-/** Why a call did not succeed. Immutable. */
+/** The reason why a call did not succeed. Immutable. */
 public record Failure(Kind kind, String message) {
-    /** The refusals that a checker knows the conditions of, and the rest. */
+    /** The errors that checkers distinguish. */
     public enum Kind {
-        /** The revision asked for has been compacted. */
+        /** The requested revision has been compacted. */
         COMPACTED,
-        /** The revision asked for has not been yet. */
+        /** The requested revision does not exist yet. */
         FUTURE_REVISION,
         LEASE_NOT_FOUND,
         LEASE_EXISTS,
-        /** Refused before it could take effect, for another reason. */
+        /** The call was rejected for another reason, and had no effect. */
         REFUSED,
-        /** Deadline, broken connection: the outcome is unknown. */
+        /** The call timed out or the connection broke, so the outcome is unknown. */
         NO_ANSWER
     }
 }

@@ -7,7 +7,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A whole run: its lines, and the calls and watches that they tell of. Immutable. */
+/** The record of a run: its lines, and the calls and watches derived from them. Immutable. */
 public final class History {
     private final List<HistoryLine> lines;
     private final List<Operation> operations;
@@ -20,10 +20,10 @@ public final class History {
     }
 
     /**
-     * Pairs calls with their ends, and watches with their messages.
+     * Pairs invocations with completions, and watches with their messages.
      *
-     * @throws MalformedHistoryException if a process has two calls outstanding, or goes on after an unknown outcome, or
-     *     something ends that never began, or time runs backwards
+     * @throws MalformedHistoryException if a process has two calls in flight or continues after an unknown outcome, a
+     *     line refers to no open call or watch, or time decreases
      */
     public static History of(List<HistoryLine> lines) {
         Pairing pairing = new Pairing();
@@ -37,27 +37,27 @@ public final class History {
         return lines;
     }
 
-    /** Every call, in the order they were made. Calls that never returned are {@link Outcome#INFO}. */
+    /** Returns all calls in invocation order. Calls that never returned have the outcome {@link Outcome#INFO}. */
     public List<Operation> operations() {
         return operations;
     }
 
-    /** Every watch, in the order they were asked for. */
+    /** Returns all watches in the order in which they were requested. */
     public List<Watch> watches() {
         return watches;
     }
 
-    /** The calls of the store's own interface. */
+    /** Returns the calls of the etcd API, without workload operations. */
     public Stream<Operation> storeOperations() {
         return operations.stream().filter(operation -> operation.request() instanceof StoreRequest);
     }
 
-    /** The lines of one kind. */
+    /** Returns the lines of one type. */
     public <T extends HistoryLine> Stream<T> lines(Class<T> type) {
         return lines.stream().filter(type::isInstance).map(type::cast);
     }
 
-    /** The time of the last line. */
+    /** Returns the timestamp of the last line, or 0 if there is none. */
     public long endNanos() {
         return lines.isEmpty() ? 0 : lines.get(lines.size() - 1).nanos();
     }
@@ -65,7 +65,7 @@ public final class History {
     private static final class Pairing {
         private static final int CLOSED = -1;
 
-        /** Where the outstanding call of a process stands in {@code operations}; CLOSED after an unknown outcome. */
+        /** The index in {@code operations} of each process's call in flight; CLOSED after an unknown outcome. */
         private final SortedMap<Integer, Integer> outstanding = new TreeMap<>();
 
         private final List<Operation> operations = new ArrayList<>();
@@ -159,7 +159,7 @@ public final class History {
         }
     }
 
-    /** What the first line says was run, or null where there is none. */
+    /** Returns the line that describes the run, or null if there is none. */
     public HistoryLine.@Nullable RunStarted runStarted() {
         return lines(HistoryLine.RunStarted.class).findFirst().orElse(null);
     }

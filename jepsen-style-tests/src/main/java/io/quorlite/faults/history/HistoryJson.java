@@ -17,8 +17,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The JSON form of a history's lines: records as objects, in the order of their components, with the name of a sealed
- * family's member in front; absent parts left out. Equal lines have equal text. Thread-safe.
+ * The JSON encoding of history lines. A record becomes an object with its components in order, preceded by a type tag
+ * if it implements a sealed interface. Nulls are omitted. Equal lines have equal encodings. Thread-safe.
  */
 final class HistoryJson {
     private static final String TYPE = "type";
@@ -33,13 +33,18 @@ final class HistoryJson {
         return GSON.toJson(line, HistoryLine.class);
     }
 
-    /** @throws JsonParseException if {@code text} is no line of a history */
+    /**
+     * Parses one line.
+     *
+     * @throws JsonParseException if {@code text} is not a history line
+     */
     static HistoryLine decode(String text) {
         HistoryLine line;
         try {
             line = GSON.fromJson(text, HistoryLine.class);
         } catch (RuntimeException e) {
-            throw new JsonParseException("not a line of a history", e); // gson passes on what the records throw
+            // Gson propagates exceptions from record constructors
+            throw new JsonParseException("not a line of a history", e);
         }
         if (line == null) {
             throw new JsonParseException("empty line");
@@ -47,7 +52,7 @@ final class HistoryJson {
         return line;
     }
 
-    /** The name of a record in the JSON: {@code LeaseGrant} is {@code lease-grant}. */
+    /** Returns a record's type tag, such as {@code lease-grant} for {@code LeaseGrant}. */
     private static String nameOf(Class<?> type) {
         return type.getSimpleName().replaceAll("(?<=[a-z])(?=[A-Z])", "-").toLowerCase(Locale.ROOT);
     }
@@ -64,7 +69,7 @@ final class HistoryJson {
             return new FamilyAdapter<>(byType, byClass).nullSafe();
         }
 
-        @SuppressWarnings("unchecked") // the members of T's family are subtypes of T
+        @SuppressWarnings("unchecked") // the permitted subclasses of T are subtypes of T
         private static <T> void addMembers(
                 Gson gson,
                 Class<?> family,

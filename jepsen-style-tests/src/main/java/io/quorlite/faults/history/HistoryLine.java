@@ -4,20 +4,20 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One line of a history. The order of lines is the order of time: a line stands before another only if it was written
- * before it. Times are nanoseconds of a monotonic clock since the recorder was opened. Immutable.
+ * One line of a history. Lines are in chronological order. Timestamps are monotonic nanoseconds since the recorder was
+ * opened. Immutable.
  */
 public sealed interface HistoryLine {
     long nanos();
 
-    /** The first line: what was run. */
+    /** The first line, with the run's parameters. */
     record RunStarted(long nanos, int formatVersion, long seed, String workload, String nemesis, int nodes)
             implements HistoryLine {}
 
-    /** A process is about to call a node. */
+    /** The invocation of a call, recorded before the request is sent. */
     record Invoked(long nanos, int process, String node, Request request) implements HistoryLine {}
 
-    /** The process's outstanding call ended; a response where it is ok, else a failure. */
+    /** The completion of a process's call, with a response if it succeeded and a failure otherwise. */
     record Completed(
             long nanos,
             int process,
@@ -31,15 +31,15 @@ public sealed interface HistoryLine {
         }
     }
 
-    /** A watch is about to be asked for. */
+    /** The opening of a watch, recorded before the request is sent. */
     record WatchOpened(long nanos, int watch, String node, WatchSpec spec) implements HistoryLine {}
 
     /**
-     * A watch told something.
+     * A message that a watch received.
      *
-     * @param revision the header's
-     * @param compactRevision where the watch was refused for being compacted, else 0
-     * @param fragment whether more of the last event's revision is to follow in the next message
+     * @param revision the header's revision
+     * @param compactRevision the compacted revision if compaction canceled the watch, otherwise 0
+     * @param fragment whether the next message continues the last event's revision
      */
     record WatchHeard(
             long nanos,
@@ -50,14 +50,14 @@ public sealed interface HistoryLine {
             boolean fragment,
             List<KeyEvent> events)
             implements HistoryLine {
-        /** What kind of message it is. */
+        /** The type of a watch message. */
         public enum Kind {
             CREATED,
             EVENTS,
             PROGRESS,
             COMPACTED,
             CANCELLED,
-            /** No message: the connection is gone, and with it the watch. */
+            /** Not a message: the connection broke, which ends the watch. */
             BROKEN
         }
 
@@ -68,24 +68,24 @@ public sealed interface HistoryLine {
             }
         }
 
-        /** Whether the watch is over with this message. */
+        /** Returns whether this message ends the watch. */
         public boolean isEnd() {
             return kind == Kind.COMPACTED || kind == Kind.CANCELLED || kind == Kind.BROKEN;
         }
     }
 
-    /** A fault begins or ends. */
+    /** The start or end of a fault. */
     record Fault(long nanos, String name, String target, boolean active) implements HistoryLine {}
 
-    /** A node was seen to lead in a term. */
+    /** An observation that a node is the leader in a term. */
     record Leader(long nanos, String node, long term) implements HistoryLine {}
 
-    /** A part of the run begins: load, heal, final reads. */
+    /** The start of a phase of the run, such as load, heal or final reads. */
     record Phase(long nanos, String name) implements HistoryLine {
-        /** Faults are over, and the harness has waited until every open watch has told of all that was written before. */
+        /** The phase after all faults have ended and every open watch has delivered all earlier writes. */
         public static final String SETTLED = "settled";
 
-        /** No client writes any more. */
+        /** The phase in which clients have stopped writing. */
         public static final String FINAL_READS = "final reads";
     }
 }

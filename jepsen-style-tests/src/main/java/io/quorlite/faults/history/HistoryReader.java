@@ -13,9 +13,10 @@ public final class HistoryReader {
     private HistoryReader() {}
 
     /**
-     * Reads a file.
+     * Reads a history from a file.
      *
-     * @throws MalformedHistoryException naming the line, if a line is damaged or does not follow from those before
+     * @throws MalformedHistoryException if a line is corrupt or inconsistent with earlier lines; the message gives its
+     *     number
      */
     public static History read(Path file) throws IOException {
         try (BufferedReader in = Files.newBufferedReader(file)) {
@@ -24,9 +25,10 @@ public final class HistoryReader {
     }
 
     /**
-     * Reads to the end.
+     * Reads a history to the end of the input.
      *
-     * @throws MalformedHistoryException naming the line, if a line is damaged or does not follow from those before
+     * @throws MalformedHistoryException if a line is corrupt or inconsistent with earlier lines; the message gives its
+     *     number
      */
     public static History read(BufferedReader in) throws IOException {
         List<HistoryLine> lines = new ArrayList<>();

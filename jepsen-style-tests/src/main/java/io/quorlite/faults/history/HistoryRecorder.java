@@ -14,12 +14,12 @@ import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 
 /**
- * Writes a history as it happens. Thread-safe: one lock orders the lines, and the clock is read under it, so the order of
- * lines is the order of time.
+ * Records a history during a run. Thread-safe: timestamps are taken under the lock that orders the lines, so lines are
+ * chronological.
  *
- * <p>Call {@link #invoked} before a request is sent and one of {@link #ok}, {@link #failed} and {@link #unknown} after its
- * answer has come. A process has at most one call outstanding, and none after an unknown outcome: take a new process then,
- * as the old one's call may still be running.
+ * <p>Call {@link #invoked} before sending a request, and {@link #ok}, {@link #failed} or {@link #unknown} after it
+ * completes. A process has at most one call in flight. After an unknown outcome use a new process, because the old call
+ * may still be running.
  */
 public final class HistoryRecorder implements Closeable {
     public static final int FORMAT_VERSION = 1;
@@ -27,7 +27,7 @@ public final class HistoryRecorder implements Closeable {
     private final Writer out;
     private final LongSupplier nanoTime;
     private final long originNanos;
-    /** By process: what it may do next. */
+    /** The state of each process, by process number. */
     private final List<State> processes = new ArrayList<>();
 
     private int watches;
@@ -45,7 +45,7 @@ public final class HistoryRecorder implements Closeable {
     }
 
     /**
-     * Begins a history.
+     * Starts a history in a new file.
      *
      * @param file must not exist
      * @param nanoTime a monotonic clock
@@ -54,7 +54,7 @@ public final class HistoryRecorder implements Closeable {
         return to(Files.newBufferedWriter(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), nanoTime);
     }
 
-    /** Begins a history that goes to {@code out}, which is closed with it. */
+    /** Starts a history that is written to {@code out}. Closing the recorder closes {@code out}. */
     public static HistoryRecorder to(Writer out, LongSupplier nanoTime) {
         return new HistoryRecorder(new BufferedWriter(out), nanoTime);
     }
@@ -63,7 +63,7 @@ public final class HistoryRecorder implements Closeable {
         write(now -> new HistoryLine.RunStarted(now, FORMAT_VERSION, seed, workload, nemesis, nodes));
     }
 
-    /** A process that has made no call yet. */
+    /** Allocates a new process number. */
     public synchronized int newProcess() {
         processes.add(State.IDLE);
         return processes.size() - 1;
@@ -79,32 +79,32 @@ public final class HistoryRecorder implements Closeable {
         write(now -> new HistoryLine.Completed(now, process, Outcome.OK, response, null));
     }
 
-    /** The call certainly took no effect, and never will. */
+    /** Records that the call had no effect and never will. */
     public synchronized void failed(int process, Failure failure) {
         move(process, State.CALLING, State.IDLE);
         write(now -> new HistoryLine.Completed(now, process, Outcome.FAIL, null, failure));
     }
 
-    /** Nobody knows whether the call took effect. The process is over. */
+    /** Records that the call's outcome is unknown. The process must make no more calls. */
     public synchronized void unknown(int process, Failure failure) {
         move(process, State.CALLING, State.OVER);
         write(now -> new HistoryLine.Completed(now, process, Outcome.INFO, null, failure));
     }
 
-    /** A watch is about to be asked for; the number is for {@link #heard}. */
+    /** Records that a watch is about to be requested, and returns its id for {@link #heard}. */
     public synchronized int watchOpened(String node, WatchSpec spec) {
         int watch = watches++;
         write(now -> new HistoryLine.WatchOpened(now, watch, node, spec));
         return watch;
     }
 
-    /** A watch told events. */
+    /** Records a watch message with events. */
     public void heard(int watch, long revision, List<KeyEvent> events, boolean fragment) {
         write(now -> new HistoryLine.WatchHeard(
                 now, watch, HistoryLine.WatchHeard.Kind.EVENTS, revision, 0, fragment, events));
     }
 
-    /** A watch told something else than events. */
+    /** Records a watch message without events. */
     public void heard(int watch, HistoryLine.WatchHeard.Kind kind, long revision, long compactRevision) {
         write(now -> new HistoryLine.WatchHeard(now, watch, kind, revision, compactRevision, false, List.of()));
     }
@@ -125,7 +125,7 @@ public final class HistoryRecorder implements Closeable {
         write(now -> new HistoryLine.Phase(now, name));
     }
 
-    /** Passes on what has been written so far, so that it outlives this JVM. */
+    /** Flushes the lines written so far, so that they survive a crash of this JVM. */
     public synchronized void flush() throws IOException {
         out.flush();
     }

@@ -3,10 +3,10 @@ package io.quorlite.faults.history;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One change of one key, as a watch tells it. Immutable.
+ * A watch event: one change of one key. Immutable.
  *
- * @param kv the new version; of a deletion only key and modRevision count, the rest is zero or empty
- * @param prevKv the version before, or null where there was none or it was not asked for
+ * @param kv the new version; for a delete, only the key and modRevision are set
+ * @param prevKv the previous version, or null if there was none or it was not requested
  */
 public record KeyEvent(Type type, KeyValue kv, @Nullable KeyValue prevKv) {
     /** What happened to the key. */
@@ -15,12 +15,12 @@ public record KeyEvent(Type type, KeyValue kv, @Nullable KeyValue prevKv) {
         DELETE
     }
 
-    /** The event of a key's deletion at {@code revision}. */
+    /** Creates a delete event at {@code revision}. */
     public static KeyEvent delete(String key, long revision, @Nullable KeyValue prevKv) {
         return new KeyEvent(Type.DELETE, new KeyValue(key, "", 0, revision, 0, 0), prevKv);
     }
 
-    /** The event of a key's new version. */
+    /** Creates a put event. */
     public static KeyEvent put(KeyValue kv, @Nullable KeyValue prevKv) {
         return new KeyEvent(Type.PUT, kv, prevKv);
     }
@@ -37,7 +37,7 @@ public record KeyEvent(Type type, KeyValue kv, @Nullable KeyValue prevKv) {
         return kv.modRevision();
     }
 
-    /** This event as a watch without prevKv tells it. */
+    /** Returns this event without its previous version. */
     public KeyEvent withoutPrevKv() {
         return new KeyEvent(type, kv, null);
     }

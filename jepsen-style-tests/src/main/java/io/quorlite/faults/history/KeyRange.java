@@ -1,8 +1,8 @@
 package io.quorlite.faults.history;
 
 /**
- * The keys a request is about, as etcd writes them: one key where {@code end} is empty, every key from {@code key} on where
- * it is a single zero character, else [key, end). Immutable.
+ * A key range in etcd's notation. An empty {@code end} means a single key, a single zero character means all keys from
+ * {@code key} on, and anything else means [key, end). Immutable.
  */
 public record KeyRange(String key, String end) {
     private static final String FROM_KEY = "\0";
@@ -14,7 +14,7 @@ public record KeyRange(String key, String end) {
         return new KeyRange(key, "");
     }
 
-    /** The keys that begin with {@code prefix}, whose last character must not be the highest. */
+    /** Returns the range of keys that start with {@code prefix}, whose last character must not be 0xff. */
     public static KeyRange prefix(String prefix) {
         int last = prefix.length() - 1;
         if (last < 0 || prefix.charAt(last) == 0xff) {
@@ -38,7 +38,9 @@ public record KeyRange(String key, String end) {
         return candidate.compareTo(key) >= 0 && isBelowEnd(candidate);
     }
 
-    /** Whether {@code candidate} lies before the range's end, wherever the range begins; not for single keys. */
+    /**
+     * Returns whether {@code candidate} sorts before the range's end, ignoring the start. Not valid for single keys.
+     */
     public boolean isBelowEnd(String candidate) {
         return end.equals(FROM_KEY) || candidate.compareTo(end) < 0;
     }

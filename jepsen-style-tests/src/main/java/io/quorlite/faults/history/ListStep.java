@@ -4,10 +4,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One step of a list transaction: appends {@code element} to the list {@code key}, or reads it. Immutable.
+ * One step of a list transaction: an append to the list {@code key}, or a read of it. Immutable.
  *
- * @param element what is appended, unique for its key in the whole run; null for a read
- * @param read what the list held; null for an append, and for a read that has not been answered
+ * @param element the appended element, unique per key within the run; null for a read
+ * @param read the list's contents; null for an append or a read without a response
  */
 public record ListStep(
         String key, @Nullable Long element, @Nullable List<Long> read) {

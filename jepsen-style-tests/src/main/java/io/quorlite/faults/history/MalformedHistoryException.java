@@ -1,6 +1,6 @@
 package io.quorlite.faults.history;
 
-/** A history that no recorder can have written: nothing can be decided from it. */
+/** Thrown for a history that a recorder cannot have written, and that therefore cannot be checked. */
 public final class MalformedHistoryException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

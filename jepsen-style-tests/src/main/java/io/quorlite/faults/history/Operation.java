@@ -3,14 +3,14 @@ package io.quorlite.faults.history;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call from beginning to end. Immutable.
+ * One call, from invocation to completion. Immutable.
  *
- * <p>Which of two calls came first is told by the indexes, which count the history's lines: the recorder writes the line of
- * a call before it is sent and the line of its end after it has come back, so {@code a.returnIndex < b.callIndex} means
- * that a was over before b began. Of a call that did not return the end is {@link #NEVER}.
+ * <p>The indexes are history line numbers and define the real-time order. The invocation is recorded before sending and
+ * the completion after receiving, so {@code a.returnIndex < b.callIndex} means that a completed before b began. A call
+ * of unknown outcome has the return index {@link #NEVER}.
  *
- * @param response what was answered, where the outcome is ok
- * @param failure why there is no answer, where it is not; null too for a call that the run's end cut off
+ * @param response the response if the call succeeded, otherwise null
+ * @param failure the failure; null if the call succeeded or was still in flight when the run ended
  */
 public record Operation(
         int process,
@@ -23,7 +23,7 @@ public record Operation(
         Outcome outcome,
         @Nullable Response response,
         @Nullable Failure failure) {
-    /** The end of a call whose outcome is unknown: it may take effect at any time after it was made. */
+    /** The return index of a call of unknown outcome, which may take effect at any time after its invocation. */
     public static final int NEVER = Integer.MAX_VALUE;
 
     public boolean isOk() {
@@ -38,7 +38,7 @@ public record Operation(
         return outcome == Outcome.FAIL;
     }
 
-    /** The answer of a call that is ok. */
+    /** Returns the response. The call must have succeeded. */
     public Response answer() {
         if (response == null) {
             throw new IllegalStateException("no answer: " + this);
@@ -46,7 +46,7 @@ public record Operation(
         return response;
     }
 
-    /** Whether the call failed, and for this reason. */
+    /** Returns whether the call definitely failed, with this kind of failure. */
     public boolean failedWith(Failure.Kind kind) {
         return isFail() && failure != null && failure.kind() == kind;
     }

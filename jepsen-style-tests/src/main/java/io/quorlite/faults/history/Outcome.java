@@ -1,11 +1,11 @@
 package io.quorlite.faults.history;
 
-/** How a call ended. */
+/** The outcome of a call, in Jepsen's terms. */
 public enum Outcome {
-    /** It took effect, and the answer is known. */
+    /** The call took effect, and its response is known. */
     OK,
-    /** It certainly took no effect. */
+    /** The call definitely had no effect. */
     FAIL,
-    /** Nobody knows: it may have taken effect, may yet take it, or never will. */
+    /** The outcome is unknown: the call may have taken effect, or may take effect later or never. */
     INFO
 }

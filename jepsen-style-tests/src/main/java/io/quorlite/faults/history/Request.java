@@ -1,7 +1,7 @@
 package io.quorlite.faults.history;
 
 /**
- * What a process asked for. A {@link StoreRequest} is one call of etcd's interface; a {@link WorkloadRequest} is an
- * operation of a workload, made of one or more such calls, which the same worker records under a process of its own.
+ * A request of a process. A {@link StoreRequest} is one call of the etcd API. A {@link WorkloadRequest} is a
+ * higher-level operation, which the worker records under a separate process from the calls that it consists of.
  */
 public sealed interface Request permits StoreRequest, WorkloadRequest {}

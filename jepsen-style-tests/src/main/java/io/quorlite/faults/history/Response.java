@@ -6,20 +6,20 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What a call that succeeded answered. Immutable. */
+/** The response to a successful call. Immutable. */
 public sealed interface Response {
-    /** The revision of the answer's header; 0 where the answer has none, or is part of a transaction's. */
+    /** Returns the header's revision, or 0 if the response has no header or is nested in a transaction's response. */
     default long revision() {
         return 0;
     }
 
-    /** A put's. */
+    /** The response to a put. */
     record PutResult(long revision, @Nullable KeyValue prevKv) implements Response {}
 
     /**
-     * A range's.
+     * The response to a range read.
      *
-     * @param count how many keys there are, whatever the limit
+     * @param count the number of matching keys, regardless of the limit
      */
     record RangeResult(long revision, List<KeyValue> kvs, long count, boolean more) implements Response {
         public RangeResult {
@@ -27,14 +27,14 @@ public sealed interface Response {
         }
     }
 
-    /** A deletion's. */
+    /** The response to a delete. */
     record DeleteResult(long revision, long deleted, List<KeyValue> prevKvs) implements Response {
         public DeleteResult {
             prevKvs = List.copyOf(prevKvs);
         }
     }
 
-    /** A transaction's; the revisions of its parts count for nothing and are kept as 0. */
+    /** The response to a transaction. The revisions of nested responses are normalized to 0. */
     record TxnResult(long revision, boolean succeeded, List<Response> responses) implements Response {
         public TxnResult {
             responses = responses.stream().map(TxnResult::withoutRevision).toList();
@@ -54,34 +54,34 @@ public sealed interface Response {
         }
     }
 
-    /** A compaction's. */
+    /** The response to a compaction. */
     record CompactResult(long revision) implements Response {}
 
     /**
-     * A lease's grant, renewal or state, and a revocation's (ttlSeconds 0).
+     * The response to a lease grant, renewal, TTL query or revocation.
      *
-     * @param ttlSeconds the time granted or left; 0 or less where there is no such lease
+     * @param ttlSeconds the granted or remaining time; 0 or less if the lease does not exist or was revoked
      */
     record LeaseResult(long revision, long id, long ttlSeconds) implements Response {}
 
-    /** A member's hash of the versions that are left between two revisions. */
+    /** A member's hash of the key versions between the compacted revision and {@code hashRevision}. */
     record HashResult(long revision, long hashRevision, long compactRevision, long hash) implements Response {}
 
-    /** A set's elements, as often as they were found. */
+    /** The elements of a set, including any duplicates. */
     record SetElements(List<String> elements) implements Response {
         public SetElements {
             elements = List.copyOf(elements);
         }
     }
 
-    /** A list transaction's steps, with what was read. */
+    /** The steps of a list transaction, with the lists that it read. */
     record ListTxnResult(List<ListStep> steps) implements Response {
         public ListTxnResult {
             steps = List.copyOf(steps);
         }
     }
 
-    /** What is on every account. */
+    /** The balance of every account. */
     record Balances(SortedMap<String, Long> balances) implements Response {
         public Balances {
             balances = Collections.unmodifiableSortedMap(new TreeMap<>(balances));
@@ -89,13 +89,13 @@ public sealed interface Response {
     }
 
     /**
-     * A lock is held.
+     * The response to a successful lock acquisition or renewal.
      *
-     * @param fence grows with every new holder of the lock
-     * @param heldNanos for how long the owner may rely on it, counted from when it sent this call
+     * @param fence the fencing token, which increases with every new holder
+     * @param heldNanos how long the owner may rely on the lock, measured from when it sent the request
      */
     record LockHeld(long fence, long heldNanos) implements Response {}
 
-    /** Done, and nothing more to say. */
+    /** A success without data. */
     record Done() implements Response {}
 }

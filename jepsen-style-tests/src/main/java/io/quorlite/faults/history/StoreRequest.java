@@ -2,9 +2,9 @@ package io.quorlite.faults.history;
 
 import java.util.List;
 
-/** One call of etcd's interface. Immutable. */
+/** One call of the etcd API. Immutable. */
 public sealed interface StoreRequest extends Request {
-    /** Writes a key. */
+    /** A put of one key. */
     record Put(String key, String value, long lease, boolean prevKv) implements StoreRequest {
         public Put(String key, String value) {
             this(key, value, 0, false);
@@ -12,11 +12,11 @@ public sealed interface StoreRequest extends Request {
     }
 
     /**
-     * Reads keys in ascending order.
+     * A read of keys in ascending order.
      *
-     * @param revision the revision to read at, 0 for the latest
-     * @param limit the most keys wanted, 0 for all
-     * @param serializable whether the node may answer from what it has
+     * @param revision the revision to read at, or 0 for the latest
+     * @param limit the maximum number of keys, or 0 for no limit
+     * @param serializable whether the node may respond from its local, possibly stale state
      */
     record Range(KeyRange range, long revision, long limit, boolean serializable, boolean countOnly)
             implements StoreRequest {
@@ -25,10 +25,10 @@ public sealed interface StoreRequest extends Request {
         }
     }
 
-    /** Deletes keys. */
+    /** A delete of a key range. */
     record DeleteRange(KeyRange range, boolean prevKv) implements StoreRequest {}
 
-    /** Does all of {@code success} where every comparison holds, else all of {@code failure}. */
+    /** A transaction that runs {@code success} if all comparisons hold, and {@code failure} otherwise. */
     record Txn(List<Compare> compares, List<StoreRequest> success, List<StoreRequest> failure) implements StoreRequest {
         public Txn {
             compares = List.copyOf(compares);
@@ -37,21 +37,21 @@ public sealed interface StoreRequest extends Request {
         }
     }
 
-    /** Forgets the versions below {@code revision} that have been superseded. */
+    /** A compaction, which discards superseded versions below {@code revision}. */
     record Compact(long revision) implements StoreRequest {}
 
-    /** Grants a lease; {@code id} 0 lets the store choose. */
+    /** A lease grant. With {@code id} 0, the store chooses the id. */
     record LeaseGrant(long id, long ttlSeconds) implements StoreRequest {}
 
-    /** Ends a lease and deletes its keys. */
+    /** A lease revocation, which also deletes the attached keys. */
     record LeaseRevoke(long id) implements StoreRequest {}
 
-    /** Renews a lease once. */
+    /** A single renewal of a lease. */
     record LeaseKeepAlive(long id) implements StoreRequest {}
 
-    /** Asks what is left of a lease. */
+    /** A query of a lease's remaining TTL. */
     record LeaseTimeToLive(long id) implements StoreRequest {}
 
-    /** Asks one member for the hash of its key space at {@code revision}, 0 for the latest. */
+    /** A request for one member's key space hash at {@code revision}, or at the latest revision for 0. */
     record HashKv(long revision) implements StoreRequest {}
 }

@@ -2,13 +2,13 @@ package io.quorlite.faults.history;
 
 import java.util.List;
 
-/** One watch and all it was told, in order. Immutable. */
+/** One watch and all messages that it received, in order. Immutable. */
 public record Watch(int id, String node, WatchSpec spec, int openedIndex, List<Message> messages) {
     public Watch {
         messages = List.copyOf(messages);
     }
 
-    /** One message and where in the history it stands. */
+    /** A watch message and its line index in the history. */
     public record Message(int index, HistoryLine.WatchHeard heard) {
         public boolean is(HistoryLine.WatchHeard.Kind kind) {
             return heard.kind() == kind;
@@ -18,23 +18,23 @@ public record Watch(int id, String node, WatchSpec spec, int openedIndex, List<M
             return heard.events();
         }
 
-        /** The revision of the first event. */
+        /** Returns the revision of the first event. */
         public long firstRevision() {
             return events().get(0).revision();
         }
 
-        /** The revision of the last event. */
+        /** Returns the revision of the last event. */
         public long lastRevision() {
             return events().get(events().size() - 1).revision();
         }
     }
 
-    /** Every event it was told, in order. */
+    /** Returns all events that the watch received, in order. */
     public List<KeyEvent> events() {
         return messages.stream().flatMap(message -> message.events().stream()).toList();
     }
 
-    /** Whether it was still running when the run ended. */
+    /** Returns whether the watch was still open when the run ended. */
     public boolean isOpen() {
         return messages.stream().noneMatch(message -> message.heard().isEnd());
     }

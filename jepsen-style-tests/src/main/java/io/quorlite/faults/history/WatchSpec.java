@@ -1,21 +1,21 @@
 package io.quorlite.faults.history;
 
 /**
- * What a watch asked for. Immutable.
+ * The parameters of a watch. Immutable.
  *
- * @param startRevision the first revision wanted, 0 for what comes after its creation
- * @param fragment whether the events of a revision may come in several messages, all but the last marked
+ * @param startRevision the first revision to deliver, or 0 to start after the watch's creation
+ * @param fragment whether a revision's events may be split over several messages, of which all but the last are marked
  */
 public record WatchSpec(
         KeyRange range, long startRevision, boolean prevKv, boolean noPut, boolean noDelete, boolean fragment) {
-    /** A watch on everything from the first revision on, with the versions before. */
+    /** A watch on all keys from revision 1, with previous values. */
     public static final WatchSpec EVERYTHING = new WatchSpec(KeyRange.ALL, 1, true, false, false, false);
 
     public boolean wants(KeyEvent event) {
         return range.contains(event.key()) && !(event.isDelete() ? noDelete : noPut);
     }
 
-    /** Whether every event from the start revision on is wanted. */
+    /** Returns whether the watch covers all keys and has no filters. */
     public boolean isEverything() {
         return range.isAll() && !noPut && !noDelete;
     }

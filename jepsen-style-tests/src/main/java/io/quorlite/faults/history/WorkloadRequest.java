@@ -2,37 +2,40 @@ package io.quorlite.faults.history;
 
 import java.util.List;
 
-/** An operation of a workload, told in the workload's own words. Immutable. */
+/** A workload-level operation, such as a bank transfer. Immutable. */
 public sealed interface WorkloadRequest extends Request {
-    /** Adds an element, which no other call of the run adds, to a set. */
+    /** An addition to a set. The element is unique within the run. */
     record SetAdd(String set, String element) implements WorkloadRequest {}
 
-    /** Reads a whole set. */
+    /** A read of a whole set. */
     record SetRead(String set) implements WorkloadRequest {}
 
-    /** A transaction over lists: its answer is {@link Response.ListTxnResult}. */
+    /** A transaction over lists. Its response is a {@link Response.ListTxnResult}. */
     record ListTxn(List<ListStep> steps) implements WorkloadRequest {
         public ListTxn {
             steps = List.copyOf(steps);
         }
     }
 
-    /** Moves {@code amount} between two accounts. */
+    /** A transfer of {@code amount} between two accounts. */
     record BankTransfer(String from, String to, long amount) implements WorkloadRequest {}
 
-    /** Reads every account at one revision. */
+    /** An atomic read of all accounts. */
     record BankRead() implements WorkloadRequest {}
 
-    /** What a call of the store would do to a single key, done to a row of a table; its answer is of the same kind. */
+    /**
+     * A single-key store request that is executed in SQL on a table row. It has the same response type as the store
+     * request.
+     */
     record InSql(StoreRequest request) implements WorkloadRequest {}
 
-    /** Takes a lock; ok means that the owner holds it. */
+    /** A lock acquisition. Success means that the owner holds the lock. */
     record LockAcquire(String lock, String owner) implements WorkloadRequest {}
 
-    /** Renews the claim on a lock that is held; ok means that it is still held. */
+    /** A renewal of a held lock. Success means that the owner still holds it. */
     record LockExtend(String lock, String owner) implements WorkloadRequest {}
 
-    /** Gives a lock back; the owner has stopped relying on it before this is invoked. */
+    /** A lock release. The owner stops relying on the lock before the invocation. */
     record LockRelease(String lock, String owner) implements WorkloadRequest {}
 
     /**

@@ -1,6 +1,6 @@
 /**
- * What a run was told and what it was asked: the history of every call, watch message, fault and election, as JSON lines.
- * It knows nothing of the store under test, so that a checker cannot inherit the store's mistakes.
+ * The history of a run: every call, watch message, fault and election, stored as JSON lines. This package does not
+ * depend on the store under test, so checkers cannot inherit its bugs.
  */
 @NullMarked
 package io.quorlite.faults.history;

@@ -10,8 +10,8 @@ import java.util.jar.Manifest;
 import net.bytebuddy.ByteBuddy;
 
 /**
- * The jar that {@code -javaagent} wants. It holds a manifest and no class: that names this module's classes and Byte Buddy
- * where they are, so that it serves from a build's folder as from jars.
+ * The jar for {@code -javaagent}. It contains only a manifest, whose class path points to this module's classes and
+ * Byte Buddy. It therefore works with both class folders and jars.
  */
 public final class AgentJar {
     private AgentJar() {}
@@ -28,7 +28,11 @@ public final class AgentJar {
         }
     }
 
-    /** The option for the JVM of a node that shall be {@code mutant}; {@code jar} was written by {@link #write}. */
+    /**
+     * Returns the JVM option that turns a node into {@code mutant}.
+     *
+     * @param jar a jar created by {@link #write}
+     */
     public static String option(Path jar, Mutant mutant) {
         return "-javaagent:" + jar.toAbsolutePath() + "=" + mutant.name();
     }

@@ -12,7 +12,7 @@ import io.quorlite.replication.ReplicationException;
 import java.util.List;
 import net.bytebuddy.asm.Advice;
 
-/** What writes do, how often, and what their callers are told. */
+/** Mutants that change the effect or the response of a write, or how often it is applied. */
 final class ApplyMutants {
     private static final String DATASTORE = "io.quorlite.datastore.";
 

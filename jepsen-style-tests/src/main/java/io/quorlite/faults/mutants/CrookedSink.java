@@ -3,7 +3,10 @@ package io.quorlite.faults.mutants;
 import io.quorlite.mvcc.RangeSink;
 import io.quorlite.mvcc.RowView;
 
-/** Ends a read with other numbers than it found; public because its code ends up in the server's classes. */
+/**
+ * A sink that falsifies the revision or the count of a range response. Public because advice that is inlined into
+ * server classes uses it.
+ */
 public final class CrookedSink<T> implements RangeSink<T> {
     private final RangeSink<T> sink;
     private final long moreRevision;

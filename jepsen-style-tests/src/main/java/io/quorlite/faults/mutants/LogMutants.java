@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.function.LongSupplier;
 import net.bytebuddy.asm.Advice;
 
-/** What is durable when, who counts as a majority, what damage is noticed. */
+/** Mutants of durability, the commit quorum and corruption detection. */
 public final class LogMutants {
     private static final String LOG = "io.quorlite.raft.log.";
     private static final String CHECKSUM = "io.quorlite.history.Checksum";
@@ -48,7 +48,7 @@ public final class LogMutants {
                         .under("flip-database", 25));
     }
 
-    /** Whether the current thread saves a vote. */
+    /** A flag that is set while the current thread persists a vote. */
     public static final class Votes {
         public static final ThreadLocal<Boolean> SAVING = ThreadLocal.withInitial(() -> false);
 

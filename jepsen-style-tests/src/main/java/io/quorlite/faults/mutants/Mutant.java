@@ -3,13 +3,13 @@ package io.quorlite.faults.mutants;
 import java.util.List;
 
 /**
- * A server with one wrong behaviour, and under which load and faults that shows. Immutable.
+ * A server with one injected bug, and the workload and faults that expose it. Immutable.
  *
- * @param name in words with hyphens
- * @param does what is wrong, for a person
- * @param nodes how many there are; what shows without faults shows on one, which starts sooner
- * @param everywhere whether all nodes are mutants, or the first one alone
- * @param seconds how long load and faults last in one try
+ * @param name a hyphenated name
+ * @param does a description of the bug
+ * @param nodes the cluster size; 1 if the bug needs no faults, because a single node starts faster
+ * @param everywhere whether all nodes are mutated, or only the first
+ * @param seconds the duration of load and faults per attempt
  */
 public record Mutant(
         String name,
@@ -29,22 +29,22 @@ public record Mutant(
         }
     }
 
-    /** One that shows on a single node without any fault. */
+    /** Creates a mutant that is tested on a single node without faults. */
     static Mutant of(String name, String does, String workload, Rewrite... rewrites) {
         return new Mutant(name, does, 1, true, List.of(rewrites), workload, "none", 8);
     }
 
-    /** The classes that are changed. */
+    /** Returns the names of the modified classes. */
     public List<String> types() {
         return rewrites.stream().map(Rewrite::type).distinct().toList();
     }
 
-    /** The same on a cluster, under other faults, for another time. */
+    /** Returns a copy that is tested on three nodes, with the given faults and duration. */
     public Mutant under(String newNemesis, int newSeconds) {
         return new Mutant(name, does, CLUSTER, everywhere, rewrites, workload, newNemesis, newSeconds);
     }
 
-    /** The same where one node of a cluster is the mutant. */
+    /** Returns a copy that is tested on three nodes, of which only one is mutated. */
     Mutant onOneNode() {
         return new Mutant(name, does, CLUSTER, false, rewrites, workload, nemesis, seconds);
     }

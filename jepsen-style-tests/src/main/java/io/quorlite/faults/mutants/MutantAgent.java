@@ -8,12 +8,12 @@ import net.bytebuddy.matcher.ElementMatchers;
 import net.bytebuddy.utility.JavaModule;
 import org.jspecify.annotations.Nullable;
 
-/** The Java agent that makes a node a mutant; its argument is the mutant's name. */
+/** The Java agent that injects a mutant's bug into a node. Its argument is the mutant's name. */
 public final class MutantAgent {
-    /** What a node's log says, with the class's name behind it, for each class that was changed. */
+    /** The prefix of the log line for each modified class. The class name follows. */
     public static final String CHANGED = "mutant: changed ";
 
-    /** What a node's log says where that failed; the node is no mutant then. */
+    /** The prefix of the log line for a class that could not be modified, which invalidates the run. */
     public static final String FAILED = "mutant: FAILED ";
 
     private MutantAgent() {}
@@ -30,8 +30,8 @@ public final class MutantAgent {
         agent.installOn(instrumentation);
     }
 
-    /** Says in the node's log what was done. */
-    @SuppressWarnings("SystemOut") // the log of a node that is just starting
+    /** Logs each transformation and each error. */
+    @SuppressWarnings("SystemOut") // standard output is the starting node's log
     private static final class Announcing extends AgentBuilder.Listener.Adapter {
         @Override
         public void onTransformation(

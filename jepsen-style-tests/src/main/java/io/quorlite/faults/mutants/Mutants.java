@@ -3,7 +3,7 @@ package io.quorlite.faults.mutants;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Every mutant there is. */
+/** The catalog of all mutants. */
 public final class Mutants {
     private Mutants() {}
 
@@ -19,7 +19,11 @@ public final class Mutants {
                 .toList();
     }
 
-    /** @throws IllegalArgumentException if there is none of this name */
+    /**
+     * Returns the mutant with this name.
+     *
+     * @throws IllegalArgumentException if there is none
+     */
     public static Mutant named(String name) {
         return all().stream()
                 .filter(mutant -> mutant.name().equals(name))

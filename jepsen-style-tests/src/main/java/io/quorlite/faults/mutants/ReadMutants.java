@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import net.bytebuddy.asm.Advice;
 
-/** What reads find, and how old it may be. */
+/** Mutants that return wrong or stale read results. */
 final class ReadMutants {
     private static final String EVALUATOR = "io.quorlite.mvcc.RangeEvaluator";
 
@@ -23,7 +23,7 @@ final class ReadMutants {
                                 "a leader answers linearizable reads without asking whether it still leads, and leads on when cut off",
                                 "register",
                                 Rewrite.withoutCalls(ENGINE, "readLeader", "getQuorum"),
-                                // It would step down on its own before the others elect a new one.
+                                // Otherwise the leader would step down before the others elect a new one.
                                 Rewrite.advice(ENGINE, "handleStepDownTimeout", Skip.ReturningNothing.class))
                         .under("partition-leader", 12),
                 Mutant.of(

@@ -11,12 +11,13 @@ import net.bytebuddy.dynamic.DynamicType;
 import net.bytebuddy.matcher.ElementMatcher;
 
 /**
- * One change of one method of the server, named in words since most of those classes are not public. Immutable.
+ * A bytecode change to one server method. The target is given by name, because most server classes are not public.
+ * Immutable.
  *
  * @param type the class's binary name
  */
 record Rewrite(String type, ElementMatcher<? super MethodDescription> method, AsmVisitorWrapper change) {
-    /** Runs the advice in {@code advice} before or after every method called {@code method}. */
+    /** Creates a rewrite that applies {@code advice} to every method named {@code method}. */
     static Rewrite advice(String type, String method, Class<?> advice) {
         return advice(type, named(method), advice);
     }
@@ -25,7 +26,10 @@ record Rewrite(String type, ElementMatcher<? super MethodDescription> method, As
         return new Rewrite(type, method, Advice.to(advice).on(method));
     }
 
-    /** Takes the calls of {@code called} out of the method {@code method}; what they return becomes 0, false or null. */
+    /**
+     * Creates a rewrite that removes the calls of {@code called} from {@code method}. Their results become 0, false or
+     * null.
+     */
     static Rewrite withoutCalls(String type, String method, String called) {
         return new Rewrite(
                 type,
@@ -33,7 +37,11 @@ record Rewrite(String type, ElementMatcher<? super MethodDescription> method, As
                 MemberSubstitution.relaxed().method(named(called)).stub().on(named(method)));
     }
 
-    /** @throws IllegalStateException if the class has no such method: the server has changed, the mutant must follow */
+    /**
+     * Adds this change to {@code builder}.
+     *
+     * @throws IllegalStateException if the class no longer has the method, so the mutant must be updated
+     */
     DynamicType.Builder<?> apply(DynamicType.Builder<?> builder, TypeDescription described) {
         if (described.getDeclaredMethods().filter(method).isEmpty()) {
             throw new IllegalStateException(type + " has no method " + method);

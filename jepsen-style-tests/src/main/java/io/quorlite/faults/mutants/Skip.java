@@ -2,11 +2,11 @@ package io.quorlite.faults.mutants;
 
 import net.bytebuddy.asm.Advice;
 
-/** Advice that does not let a method run; each returns something else in its place. */
+/** Advice that skips a method's body and returns a constant. */
 final class Skip {
     private Skip() {}
 
-    /** Nothing, 0, false or null. */
+    /** Advice that skips the method, which then returns its type's default value. */
     static final class ReturningNothing {
         @Advice.OnMethodEnter(skipOn = Advice.OnNonDefaultValue.class)
         static boolean skip() {
@@ -14,7 +14,7 @@ final class Skip {
         }
     }
 
-    /** True. */
+    /** Advice that skips the method, which then returns true. */
     static final class ReturningTrue {
         @Advice.OnMethodEnter(skipOn = Advice.OnNonDefaultValue.class)
         static boolean skip() {

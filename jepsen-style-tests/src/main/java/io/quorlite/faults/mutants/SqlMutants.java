@@ -2,7 +2,7 @@ package io.quorlite.faults.mutants;
 
 import java.util.List;
 
-/** What SQL transactions promise each other. */
+/** Mutants of SQL transaction isolation. */
 final class SqlMutants {
     private SqlMutants() {}
 
@@ -11,7 +11,7 @@ final class SqlMutants {
                 "sql-conflict-unseen",
                 "an SQL transaction is kept although others changed what it had read",
                 "sql-bank",
-                // equal hashes are taken for equal answers
+                // with a constant result hash, changed results appear unchanged
                 Rewrite.advice("io.quorlite.sql.ResultHash", "value", Skip.ReturningNothing.class)));
     }
 }

@@ -3,7 +3,7 @@ package io.quorlite.faults.mutants;
 import io.quorlite.mvcc.KeyEvent;
 import java.util.List;
 
-/** Events that a mutant keeps to itself; public because its code ends up in the server's classes. */
+/** An event filter for a watch mutant. Public because advice that is inlined into server classes calls it. */
 public final class Untold {
     private Untold() {}
 

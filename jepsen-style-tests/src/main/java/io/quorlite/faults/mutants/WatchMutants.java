@@ -11,7 +11,7 @@ import java.lang.reflect.Method;
 import java.util.List;
 import net.bytebuddy.asm.Advice;
 
-/** What watches are told. */
+/** Mutants of watch event delivery. */
 final class WatchMutants {
     private static final String WATCH = "io.quorlite.watch.";
 
@@ -121,7 +121,10 @@ final class WatchMutants {
         }
     }
 
-    /** Does not name the hub's class, which would be loaded with this one, before it can be changed. */
+    /**
+     * Advice that advances the hub without events. It uses reflection, because a direct reference would load the hub's
+     * class before the agent can modify it.
+     */
     static final class Advanced {
         @Advice.OnMethodEnter(skipOn = Advice.OnNonDefaultValue.class)
         static boolean advance(@Advice.This Object hub, @Advice.Argument(0) long revision)

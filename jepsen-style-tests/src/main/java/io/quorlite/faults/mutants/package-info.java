@@ -1,7 +1,7 @@
 /**
- * Servers with a fault of our own making: each mutant is one small wrong behaviour, written into the server's classes by a Java
- * agent while a node starts. The server itself knows nothing of mutants, and no build that users get contains them. A harness
- * that lets a mutant pass would let the real mistake pass, too.
+ * Mutation testing of the harness. Each mutant is one small bug that a Java agent injects into the server's classes at
+ * startup. The server has no support for mutants, and no release contains them. A harness that misses a mutant would
+ * also miss the real bug.
  */
 @NullMarked
 package io.quorlite.faults.mutants;

@@ -10,15 +10,15 @@ import java.util.EnumMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What this machine can do to a node; each is tried, not guessed. Thread-safe once made. */
+/** The kinds of fault injection that this machine supports, determined by probing. Thread-safe after construction. */
 public final class Capabilities {
-    /** What a fault may need. */
+    /** A capability that a fault may require. */
     public enum Need {
-        /** File systems of their own, which can lose their power. */
+        /** A file system per node that can simulate a power loss. */
         DISKS,
-        /** Wall clocks of their own. */
+        /** A wall clock per node. */
         CLOCKS,
-        /** Calls of the operating system that fail or take long. */
+        /** Injection of errors and delays into system calls. */
         SYSCALLS
     }
 
@@ -26,7 +26,7 @@ public final class Capabilities {
 
     private Capabilities() {}
 
-    /** Tries everything out, below {@code scratch}. */
+    /** Probes all capabilities, using files below {@code scratch}. */
     public static Capabilities probe(Path scratch) throws InterruptedException {
         Capabilities found = new Capabilities();
         found.note(Need.DISKS, disks(scratch));
@@ -39,7 +39,7 @@ public final class Capabilities {
         return found;
     }
 
-    /** Why a need cannot be met, in words; null where it can. */
+    /** Returns the reason why a capability is unavailable, or null if it is available. */
     public @Nullable String missing(Need need) {
         return missing.get(need);
     }

@@ -5,7 +5,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 
-/** Wall clocks of some nodes jump by up to ten minutes, or run at another speed. Monotonic clocks stay as they are. */
+/**
+ * A fault that shifts some nodes' wall clocks by up to ten minutes, or changes their speed. Monotonic clocks are
+ * unaffected.
+ */
 final class ClockJumps implements Fault {
     private record Wrong(String words, Duration offset, double speed) {
         static Wrong by(long seconds) {

@@ -5,7 +5,9 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Random;
 
-/** {@code kill -9}; the end is a restart. What the operating system was handed survives. */
+/**
+ * A fault that kills nodes with {@code SIGKILL} and later restarts them. Data in the operating system's cache survives.
+ */
 final class Crash implements Fault {
     private final FaultCluster cluster;
     private final Targets targets;

@@ -12,16 +12,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One file of a node is damaged while the node is down; the end is a restart. It hits the same node each time, since a
- * cluster need not survive damage to a majority. The node may refuse to start.
+ * A fault that stops a node, corrupts one of its files, and restarts it. The node may then refuse to start. The same
+ * node is chosen every time, because a cluster need not survive corruption on a majority.
  */
 final class Damage implements Fault {
     private static final int TORN_BYTES_MAX = 4096;
     private static final int SCRATCHES = 4;
 
-    /** What is damaged, and how. */
+    /** The file to corrupt, and the kind of corruption. */
     enum Kind {
-        /** Half a record stands at the end: synced records are not touched, for a log that loses those loses writes. */
+        /**
+         * A partial record at the end of the log. Synced records stay intact, because losing them would lose writes.
+         */
         TORN_TAIL("raft/log", Damage::tear),
         LOG_HEAD("raft/log", (file, random) -> flip(file, 0, 0.02, random)),
         LOG_MIDDLE("raft/log", (file, random) -> flip(file, 0.3, 0.6, random)),
@@ -38,7 +40,7 @@ final class Damage implements Fault {
         }
     }
 
-    /** Damages a file. */
+    /** A way to corrupt a file. */
     interface Deed {
         void harm(RandomAccessFile file, Random random) throws IOException;
     }
@@ -61,7 +63,8 @@ final class Damage implements Fault {
             return FaultCluster.name(hit) + " (down already)";
         }
         if (kind == Kind.DATABASE && random.nextBoolean()) {
-            cluster.node(hit).stop(); // then all is in the database's file, and nothing in its log would repair that
+            // a clean stop leaves all data in the database file, so the WAL cannot mask the corruption
+            cluster.node(hit).stop();
         } else {
             cluster.node(hit).kill();
         }
@@ -85,7 +88,7 @@ final class Damage implements Fault {
         return random.nextInt(2_000);
     }
 
-    /** The file with the most in it, of equals the one with the last name. */
+    /** Returns the largest non-empty file, with ties going to the last name, or null if there is none. */
     private static @Nullable Path largest(Path place) throws IOException {
         if (!Files.exists(place)) {
             return null;
@@ -99,7 +102,7 @@ final class Damage implements Fault {
         }
     }
 
-    /** What a write leaves that the crash cut short: bytes behind the last record, of which nobody was told. */
+    /** Simulates a torn, unacknowledged write by adding random bytes after the last record. */
     private static void tear(RandomAccessFile file, Random random) throws IOException {
         byte[] torn = new byte[1 + random.nextInt(TORN_BYTES_MAX)];
         random.nextBytes(torn);
@@ -107,7 +110,7 @@ final class Damage implements Fault {
         file.write(torn);
     }
 
-    /** Turns one bit round, somewhere in a part of what is written. */
+    /** Flips one random bit between the fractions {@code from} and {@code to} of the file's written part. */
     private static void flip(RandomAccessFile file, double from, double to, Random random) throws IOException {
         long end = writtenEnd(file);
         long at = Math.min(end - 1, (long) (end * (from + (to - from) * random.nextDouble())));
@@ -117,14 +120,14 @@ final class Damage implements Fault {
         file.write(value ^ (1 << random.nextInt(8)));
     }
 
-    /** Several bits: much of a small database is free space. */
+    /** Flips several bits, because much of a small database is free space. */
     private static void scratch(RandomAccessFile file, Random random) throws IOException {
         for (int i = 0; i < SCRATCHES; i++) {
             flip(file, 0, 1, random);
         }
     }
 
-    /** Where the zeros begin that a file was given in advance. */
+    /** Returns the offset at which the file's preallocated trailing zeros begin. */
     private static long writtenEnd(RandomAccessFile file) throws IOException {
         byte[] content = new byte[Math.toIntExact(file.length())];
         file.seek(0);

@@ -3,15 +3,15 @@ package io.quorlite.faults.nemesis;
 import java.io.IOException;
 import java.util.Random;
 
-/** One way to harm a cluster, again and again. Used by one thread; {@code begin} and {@code end} alternate. */
+/** A repeatable fault. Calls of {@code begin} and {@code end} alternate. Not thread-safe. */
 interface Fault {
-    /** Begins, and says whom it hits. */
+    /** Injects the fault and returns a description of its targets. */
     String begin(Random random) throws IOException, InterruptedException;
 
-    /** Ends: whatever it took away is given back, and nodes that it stopped run again. */
+    /** Heals the fault, and restarts the nodes that it stopped. */
     void end() throws IOException, InterruptedException;
 
-    /** How long it lasts this time. */
+    /** Returns the duration of this occurrence of the fault. */
     default long holdMillis(Random random) {
         return 1_000 + random.nextInt(4_000);
     }

@@ -12,7 +12,7 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Every fault there is, by its name on the command line. */
+/** All kinds of fault. */
 public enum FaultKind {
     NONE(cluster -> null),
     KILL_ONE(cluster -> new Crash(cluster, Targets.ONE)),
@@ -61,15 +61,15 @@ public enum FaultKind {
         this.needs.addAll(Arrays.asList(needs));
     }
 
-    /** The fault's name on the command line and in histories. */
+    /** Returns the fault's name on the command line and in histories. */
     public String argument() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     /**
-     * The faults of a name, several of them joined by {@code +}.
+     * Parses fault names that are joined by {@code +}.
      *
-     * @throws IllegalArgumentException if there is no such fault
+     * @throws IllegalArgumentException if a name is unknown
      */
     public static List<FaultKind> parse(String names) {
         List<FaultKind> kinds = new ArrayList<>();
@@ -86,7 +86,7 @@ public enum FaultKind {
         return needs.contains(need);
     }
 
-    /** Why it cannot be done here, in words; null where it can. */
+    /** Returns the reason why this machine cannot inject the fault, or null if it can. */
     public @Nullable String missing(Capabilities capabilities) {
         for (Need need : needs) {
             if (capabilities.missing(need) != null) {
@@ -96,17 +96,17 @@ public enum FaultKind {
         return null;
     }
 
-    /** Whether it needs the links between members, which are out of reach where those speak TLS. */
+    /** Returns whether the fault needs the link proxies, which are unavailable if members use TLS. */
     public boolean needsLinks() {
         return LINKS.contains(this);
     }
 
-    /** Whether a node may rightly refuse to start after it: it found its data damaged. */
+    /** Returns whether the fault corrupts data, so that a node may legitimately refuse to start. */
     public boolean mayDisable() {
         return DAMAGES.contains(this);
     }
 
-    /** What nodes' logs may say because of it. */
+    /** Returns patterns of the log lines that this fault can cause. */
     public List<Pattern> expectedInLogs() {
         return DAMAGES.contains(this) || IO_ERRORS.contains(this) || needs.contains(Need.DISKS)
                 ? List.of(Pattern.compile("(?i)error|exception|fatal|corrupt|damage|i/o|space"))

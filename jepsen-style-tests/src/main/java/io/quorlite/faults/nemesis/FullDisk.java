@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Random;
 
-/** No space is left, but for a little. A node may stop of it; it runs again when there is space. */
+/** A fault that fills disks almost completely. A node that exits as a result is restarted after the space is freed. */
 final class FullDisk implements Fault {
     private static final int LEFT_BYTES_MAX = 512 << 10;
 

@@ -7,9 +7,9 @@ import java.util.Locale;
 import java.util.Random;
 
 /**
- * Members go and come by the commands that a user types: one, or the leader, is removed and later joins again with nothing, which
- * makes a learner of it that is sent a copy of the database and then takes a vote; one gives its vote back for a while; another
- * takes the lead. The cluster may refuse what would put a majority at risk.
+ * A fault that changes the membership with the operator's commands. It removes a random member or the leader, demotes a
+ * voter temporarily, or transfers leadership. A removed member later rejoins empty: it starts as a learner, receives a
+ * snapshot and is promoted. The cluster may reject changes that would endanger the quorum.
  */
 final class MemberChurn implements Fault {
     private static final Duration LEADER_LIMIT = Duration.ofSeconds(5);
@@ -51,8 +51,8 @@ final class MemberChurn implements Fault {
     }
 
     /**
-     * Another fault may have taken the majority away, and cannot end before this has: who is not let in joins after the next deed, or
-     * when everything is healed.
+     * Undoes the change, with only one attempt to rejoin: another fault may have removed the quorum, and cannot end
+     * before this method returns. A node that fails to rejoin is retried after a later change, or when the run heals.
      */
     @Override
     public void end() throws IOException, InterruptedException {

@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Begins and ends faults by a schedule that comes from a seed: a quiet time, a fault, its end, and so on. Of several kinds
- * each has a thread of its own, so that they overlap; the acts themselves take turns.
+ * Injects and heals faults on a seeded schedule, with quiet periods in between. Each kind of fault has its own thread,
+ * so faults overlap, but the inject and heal actions are serialized.
  */
 public final class Nemesis {
     private static final int QUIET_MILLIS_MIN = 1_000;
@@ -45,7 +45,7 @@ public final class Nemesis {
         threads.forEach(Thread::start);
     }
 
-    /** Ends the fault that is on, and begins no more. Returns how many there were. */
+    /** Heals the active faults and stops the schedule. Returns the number of injected faults. */
     public int stop() throws InterruptedException, IOException {
         stopped.countDown();
         for (Thread thread : threads) {
@@ -79,13 +79,17 @@ public final class Nemesis {
             fault.end();
             history.faultEnded(kind.argument(), target);
         }
-        // A cluster that never comes round has no promises left to break; yet recovery is a time to be struck in, too.
+        // Usually wait for recovery, because an unavailable cluster tests nothing. Sometimes inject the next fault
+        // during recovery.
         if (random.nextInt(4) > 0) {
             cluster.awaitRecovery(RECOVERY_LIMIT);
         }
     }
 
-    /** Waits so long; true as soon as the run is over. An act is never cut short, so nothing stays half done. */
+    /**
+     * Sleeps, and returns true early if the run is stopped. Only these waits are cut short, so no action is left half
+     * done.
+     */
     private boolean rest(long millis) throws InterruptedException {
         return stopped.await(millis, TimeUnit.MILLISECONDS);
     }

@@ -9,19 +9,19 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
 
-/** Members that do not hear of each other, while clients reach them all. */
+/** A network partition between members. Clients can still reach all members. */
 final class Partition implements Fault {
-    /** Who is cut off from whom. */
+    /** The topology of a partition. */
     enum Shape {
         ONE,
         LEADER,
-        /** A majority on one side, chosen anew each time. */
+        /** A random split into a majority and a minority. */
         HALVES,
-        /** Everyone hears a majority, no two of them the same one. With three members: one link is cut. */
+        /** Every member reaches a different majority. With three members, one link is cut. */
         RING,
-        /** One member is heard by the others and hears nothing. */
+        /** One member can send but not receive. */
         DEAF,
-        /** One member, the leader as a rule, hears the others and is not heard. */
+        /** One member, usually the leader, can receive but not send. */
         MUTE
     }
 
@@ -73,7 +73,7 @@ final class Partition implements Fault {
         }
     }
 
-    /** Each keeps its neighbours in a circle, as many on each side as make a majority. */
+    /** Arranges the members in a ring, and leaves each connected to just enough neighbours to form a majority. */
     private void ring(List<Integer> order) {
         int size = order.size();
         int reach = size / 4;

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Random;
 
-/** {@code SIGSTOP} and {@code SIGCONT}: a node that was away and does not know it. */
+/** A fault that suspends a node with {@code SIGSTOP} and resumes it with {@code SIGCONT}. */
 final class Pause implements Fault {
     private final FaultCluster cluster;
     private final Targets targets;
@@ -32,7 +32,7 @@ final class Pause implements Fault {
         }
     }
 
-    /** Half a second to thirty, the short ones more often: 0.5 · 60^x. */
+    /** Returns a duration between 0.5 s and 30 s, skewed toward short pauses. */
     @Override
     public long holdMillis(Random random) {
         return Math.round(500 * Math.pow(60, Math.pow(random.nextDouble(), 2)));

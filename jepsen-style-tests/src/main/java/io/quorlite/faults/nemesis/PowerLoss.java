@@ -5,7 +5,10 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Random;
 
-/** The disks stop at once and what was not synced is gone; then the processes are killed. The end is a restart. */
+/**
+ * A fault that simulates a power loss: disks drop their unsynced data, and the processes are killed and later
+ * restarted.
+ */
 final class PowerLoss implements Fault {
     private final FaultCluster cluster;
     private final Targets targets;
@@ -20,7 +23,8 @@ final class PowerLoss implements Fault {
     public String begin(Random random) throws IOException, InterruptedException {
         hit = targets.choose(cluster, random);
         for (int member : hit) {
-            // The process dies with it: a node that goes on without its disk could answer, which no dead machine does.
+            // Pause the process first: a node that outlives its disk could still respond, unlike a machine without
+            // power.
             cluster.node(member).pause();
             cluster.disk(member, "a power loss").powerOff();
             cluster.node(member).kill();

@@ -3,7 +3,7 @@ package io.quorlite.faults.nemesis;
 import io.quorlite.faults.cluster.FaultCluster;
 import java.util.Random;
 
-/** Every connection between members is broken with a reset, several times a second at worst. */
+/** A fault that closes all connections between members with a TCP reset, at its start and again at its end. */
 final class Resets implements Fault {
     private final FaultCluster cluster;
 

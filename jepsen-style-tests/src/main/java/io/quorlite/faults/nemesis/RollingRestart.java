@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Random;
 
-/** Every node in turn is told to stop ({@code SIGTERM}) and started again, as an upgrade does. */
+/** A fault that stops one node after another with {@code SIGTERM} and restarts it, as in an upgrade. */
 final class RollingRestart implements Fault {
     private final FaultCluster cluster;
     private int next;

@@ -3,7 +3,7 @@ package io.quorlite.faults.nemesis;
 import io.quorlite.faults.cluster.FaultCluster;
 import java.util.Random;
 
-/** Links that take long, each for itself: a heartbeat may come later than an election timeout. */
+/** A fault that adds a separate random delay to each link, so that a heartbeat may miss the election timeout. */
 final class SlowLinks implements Fault {
     private static final int DELAY_MILLIS_MAX = 300;
 

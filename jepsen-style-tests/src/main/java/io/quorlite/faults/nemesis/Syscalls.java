@@ -7,7 +7,10 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** System calls of one node that are slow or fail, by strace. A node may stop of it; it runs again afterwards. */
+/**
+ * A fault that delays or fails one node's system calls with strace. A node that exits as a result is restarted
+ * afterwards.
+ */
 final class Syscalls implements Fault {
     private final FaultCluster cluster;
     private final Targets targets;
@@ -17,8 +20,10 @@ final class Syscalls implements Fault {
     private @Nullable Process strace;
 
     /**
-     * @param calls the calls' names, with commas
-     * @param injection what is to happen, in strace's words
+     * Creates the fault.
+     *
+     * @param calls comma-separated system call names
+     * @param injection the effect, in strace's {@code inject} syntax
      */
     Syscalls(FaultCluster cluster, Targets targets, String calls, String injection) {
         this.cluster = cluster;

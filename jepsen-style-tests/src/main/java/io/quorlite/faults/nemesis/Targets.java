@@ -9,7 +9,7 @@ import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Whom a fault hits. */
+/** The selection of the nodes that a fault affects. */
 enum Targets {
     ONE {
         @Override
@@ -24,7 +24,7 @@ enum Targets {
             return List.of(leader >= 0 ? leader : random.nextInt(cluster.size()));
         }
     },
-    /** As many as may fail. */
+    /** The largest minority. */
     MINORITY {
         @Override
         List<Integer> choose(FaultCluster cluster, Random random) {

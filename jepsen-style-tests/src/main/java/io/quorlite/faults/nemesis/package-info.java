@@ -1,4 +1,4 @@
-/** Faults, how each begins and ends, and the seeded schedule by which they come. */
+/** The faults, and the seeded schedule that injects and heals them. */
 @NullMarked
 package io.quorlite.faults.nemesis;
 

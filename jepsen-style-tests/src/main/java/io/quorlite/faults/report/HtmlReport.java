@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Builds the page of a run: one file that needs no other. Verdicts are plain HTML; the timeline is drawn by its script. */
+/** Builds a run's report as one self-contained HTML file. Verdicts are plain HTML; a script draws the timeline. */
 final class HtmlReport {
     private static final Pattern PLACE = Pattern.compile("\\{\\{(\\w+)}}");
     private static final Pattern LINE = Pattern.compile("\\bline (\\d+)");
@@ -78,7 +78,7 @@ final class HtmlReport {
         return html.toString();
     }
 
-    /** A finding whose mentions of lines lead to the operation on the timeline. */
+    /** Returns a finding as HTML, with each line number linked to its operation on the timeline. */
     private static String linked(String finding) {
         return LINE.matcher(escaped(finding)).replaceAll("<a href=\"#timeline\" data-line=\"$1\">line $1</a>");
     }

@@ -9,17 +9,19 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * The folder of one run:
+ *
+ * The output folder of one run:
  *
  * <pre>
- * history.jsonl   every call, watch message, fault and election
- * results.json    what was run, with its seed, counts and verdicts
- * report.html     the same as a page with a timeline, without any other resource
- * logs/           what the nodes wrote
+ * history.jsonl  every call, watch message, fault and election
+ * results.json   the parameters, seed, counters and verdicts
+ * report.html    the results and a timeline, as a self-contained page
+ * logs/          the nodes' logs
  * </pre>
+ *
  */
 public record RunFolder(Path path) {
-    /** Creates the folder, with an empty one for logs. */
+    /** Creates the folder and its {@code logs} subfolder. */
     public static RunFolder create(Path path) throws IOException {
         RunFolder folder = new RunFolder(path);
         Files.createDirectories(folder.logs());
@@ -47,7 +49,7 @@ public record RunFolder(Path path) {
         return HistoryReader.read(history());
     }
 
-    /** Writes results and page. */
+    /** Writes {@code results.json} and {@code report.html}. */
     public void write(History history, List<Verdict> verdicts) throws IOException {
         RunSummary summary = RunSummary.of(history, verdicts);
         Files.writeString(results(), summary.toJson() + "\n");

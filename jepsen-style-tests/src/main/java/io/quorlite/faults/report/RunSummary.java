@@ -10,9 +10,9 @@ import io.quorlite.faults.history.Operation;
 import java.util.List;
 
 /**
- * A run in numbers: what {@code results.json} holds. Immutable.
+ * The contents of {@code results.json}. Immutable.
  *
- * @param passed whether every checker passed; one that could not decide did not
+ * @param passed whether every checker passed; an inconclusive checker does not pass
  */
 public record RunSummary(
         boolean passed,

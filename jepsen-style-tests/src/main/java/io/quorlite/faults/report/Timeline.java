@@ -12,10 +12,10 @@ import java.util.PriorityQueue;
 import java.util.TreeMap;
 
 /**
- * What the page draws; times in milliseconds. Immutable.
+ * The data of the report's timeline, with times in milliseconds. Immutable.
  *
- * @param lanes how many rows the operations take: a worker's processes follow one another in one row
- * @param omitted how many operations are left out, the page being bounded
+ * @param lanes the number of rows that the operations occupy
+ * @param omitted the number of operations beyond {@link #OPERATIONS_MAX}, which are not drawn
  */
 record Timeline(
         double end,
@@ -25,18 +25,21 @@ record Timeline(
         List<Interval> faults,
         List<Interval> leaders,
         List<Mark> phases) {
-    /** Pages of more become too heavy for a browser. */
+    /** The most operations to draw. Larger pages overload a browser. */
     static final int OPERATIONS_MAX = 60_000;
 
     private static final int TEXT_MAX = 240;
 
-    /** One operation; the names are short as there are many. {@code l} is the lane, {@code n} the line of its call. */
+    /**
+     * One operation, with short names to keep the JSON small: lane, from, to, outcome, line number of the call, and
+     * text.
+     */
     record Bar(int l, double f, double t, int o, int n, String s) {}
 
-    /** A fault, or a leader's time. */
+    /** The duration of a fault or of a leader's term. */
     record Interval(String name, double from, double to, String text) {}
 
-    /** A moment. */
+    /** A named point in time. */
     record Mark(String name, double at) {}
 
     static Timeline of(History history) {
@@ -80,7 +83,7 @@ record Timeline(
         return lanes;
     }
 
-    /** The place of the outcome in the script's table of colours. */
+    /** Returns the outcome's index in the script's colour table. */
     private static int place(Outcome outcome) {
         return switch (outcome) {
             case OK -> 0;

@@ -1,4 +1,4 @@
-/** What a run leaves for people and for scripts: a folder with its history, results and a page to look at. */
+/** The output of a run: a folder with its history, JSON results and HTML report. */
 @NullMarked
 package io.quorlite.faults.report;
 

@@ -9,14 +9,15 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import java.util.zip.ZipFile;
 
-/** What a node is made of, as a number: it stays the same when the same sources are built again. */
+/** A fingerprint of the node's build, which is stable across rebuilds of the same sources. */
 final class Build {
     private Build() {}
 
     /**
-     * The number of the build that {@code launcher} starts: over names and checksums of all classes of ours.
+     * Returns the fingerprint of the build that {@code launcher} starts, computed from the names and CRCs of Quorlite's
+     * classes.
      *
-     * @throws IOException if there are no jars beside it
+     * @throws IOException if the launcher's jars are not found
      */
     static String of(Path launcher) throws IOException {
         Path target = launcher.toRealPath()

@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * One run: what is done, what harms it, how many nodes there are, for how long, from which seed. Immutable.
+ * One cell of a test matrix: a workload, faults, a cluster size, a duration and a seed. Immutable.
  *
- * @param seconds how long load and faults last
+ * @param seconds the duration of load and faults
  */
 public record Cell(Workload workload, List<FaultKind> faults, int nodes, int seconds, long seed) {
     public Cell {
@@ -23,7 +23,11 @@ public record Cell(Workload workload, List<FaultKind> faults, int nodes, int sec
         }
     }
 
-    /** @throws IllegalArgumentException if there is no such workload or fault */
+    /**
+     * Creates a cell from command-line names.
+     *
+     * @throws IllegalArgumentException if the workload or a fault is unknown
+     */
     public static Cell of(String workload, String nemesis, int nodes, int seconds, long seed) {
         for (Workload known : Workload.values()) {
             if (known.argument().equals(workload)) {
@@ -40,12 +44,12 @@ public record Cell(Workload workload, List<FaultKind> faults, int nodes, int sec
         return List.copyOf(all);
     }
 
-    /** Whether members go and come in it. */
+    /** Returns whether the cell includes membership changes. */
     public boolean changesMembers() {
         return faults.contains(FaultKind.MEMBERS);
     }
 
-    /** The faults' names, joined by {@code +}. */
+    /** Returns the faults' names, joined by {@code +}. */
     public String nemesis() {
         return faults.stream().map(FaultKind::argument).collect(Collectors.joining("+"));
     }
@@ -54,7 +58,7 @@ public record Cell(Workload workload, List<FaultKind> faults, int nodes, int sec
         return faults.stream().anyMatch(fault -> fault.needs(need));
     }
 
-    /** The words that make this run again. */
+    /** Returns the command line that reruns this cell. */
     public String command() {
         return "jepsen-style-tests/bin/faults --workload " + workload.argument() + " --nemesis " + nemesis()
                 + " --nodes " + nodes + " --seconds " + seconds + " --seed " + seed;

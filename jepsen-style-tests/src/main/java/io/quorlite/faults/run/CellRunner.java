@@ -15,7 +15,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
-/** Runs cells, as many at a time as asked, tells what came of each, and writes it down. One use each. */
+/** Runs cells in parallel, prints each result, and records it in the ledger. Single use. */
 final class CellRunner {
     private final Path launcher;
     private final Path out;
@@ -32,9 +32,9 @@ final class CellRunner {
     }
 
     /**
-     * Whether all cells that were run are VALID.
+     * Runs the cells, and returns whether all that ran are VALID.
      *
-     * @param time after which no more are begun; null for no limit
+     * @param time the time after which no more cells start; null for no limit
      */
     boolean runAll(List<Cell> cells, int jobs, @Nullable Duration time) throws IOException, InterruptedException {
         waiting.addAll(cells);
@@ -56,7 +56,7 @@ final class CellRunner {
         }
     }
 
-    /** Whether the time was up before all cells had begun. */
+    /** Returns whether the time limit passed before all cells had started. */
     synchronized boolean hasPaused() {
         return !waiting.isEmpty();
     }
@@ -81,7 +81,7 @@ final class CellRunner {
             Result result = Run.of(cell, launcher, folder);
             boolean valid = result.kind() == Verdict.Kind.VALID;
             if (valid) {
-                Folders.remove(folder.resolve("data")); // of use only where something went wrong
+                Folders.remove(folder.resolve("data")); // only needed to debug a failure
             }
             tell(cell, result, folder);
             return valid;

@@ -6,9 +6,9 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Threads that each do one thing over and over until all are told to stop. Not thread-safe. */
+/** A group of threads that each repeat a task until the group is stopped. Not thread-safe. */
 public final class Crew {
-    /** Something that is done over and over. */
+    /** A repeated task. */
     public interface Work {
         void once() throws InterruptedException;
     }
@@ -17,7 +17,7 @@ public final class Crew {
     private final List<Thread> threads = new ArrayList<>();
     private volatile @Nullable Throwable failure;
 
-    /** Starts a thread that does {@code work} with a pause after each time. */
+    /** Starts a thread that repeats {@code work}, with a pause after each iteration. */
     public void start(String name, long pauseMillis, Work work) {
         Thread thread = new Thread(
                 () -> {
@@ -34,7 +34,11 @@ public final class Crew {
         threads.add(thread);
     }
 
-    /** Lets each finish what it is doing. @throws IllegalStateException if one of them failed */
+    /**
+     * Stops all threads after their current iteration, and waits for them.
+     *
+     * @throws IllegalStateException if a task failed
+     */
     public void stop() throws InterruptedException {
         stopped.countDown();
         for (Thread thread : threads) {

@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The command {@code faults}. */
+/** The {@code faults} command. */
 @Command(
         name = "faults",
         description =

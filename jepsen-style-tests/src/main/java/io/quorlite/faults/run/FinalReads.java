@@ -11,16 +11,16 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What the checkers need of a cluster that is whole again: reads and a hash from every node, and watches that told of all. */
+/** The last phase of a run, after recovery: reads and hashes every node, and waits for the watches to catch up. */
 public final class FinalReads {
     private static final Duration PATIENT = Duration.ofSeconds(10);
 
     private FinalReads() {}
 
     /**
-     * Reads on, and waits for the watches.
+     * Reads and hashes all {@code nodes}, then waits for the watches.
      *
-     * @return what could not be had
+     * @return an INVALID verdict for each failed read, and for watches that did not catch up
      */
     public static List<Verdict> take(
             Worker reader, List<Integer> nodes, Watching watching, long settleSeconds, HistoryRecorder history)

@@ -6,11 +6,11 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.stream.Stream;
 
-/** Folders of runs. */
+/** Creates and deletes the output folders of runs. */
 final class Folders {
     private Folders() {}
 
-    /** Makes {@code folder}; where there is one, another with a number behind its name. */
+    /** Creates {@code folder}, with a numeric suffix if the name is taken, and returns it. */
     static Path fresh(Path folder) throws IOException {
         Path made = folder;
         for (int i = 2; Files.exists(made); i++) {
@@ -19,7 +19,7 @@ final class Folders {
         return Files.createDirectories(made);
     }
 
-    /** Removes a folder with all in it, if there is one; where it is a link to one, both. */
+    /** Deletes a folder recursively if it exists. For a symbolic link, deletes both the target and the link. */
     static void remove(Path folder) throws IOException {
         if (Files.isSymbolicLink(folder)) {
             remove(folder.toRealPath());

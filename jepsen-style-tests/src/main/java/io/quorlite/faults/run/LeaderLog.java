@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
 
-/** Writes down who leads in which term, as the members say it, every such pair once. One thread uses it. */
+/** Records each distinct pair of leader and term that the members report. Not thread-safe. */
 public final class LeaderLog {
     private static final Duration DEADLINE = Duration.ofSeconds(1);
 
@@ -22,7 +22,7 @@ public final class LeaderLog {
         this.history = history;
     }
 
-    /** Asks every node once. */
+    /** Polls every node once. */
     public void look() {
         for (int node = 0; node < cluster.size(); node++) {
             look(cluster.client(node));
@@ -37,7 +37,7 @@ public final class LeaderLog {
                 history.leader(node.node(), status.getRaftTerm());
             }
         } catch (StatusRuntimeException e) {
-            // it does not run, and so does not lead
+            // an unreachable node makes no leadership claim
         }
     }
 }

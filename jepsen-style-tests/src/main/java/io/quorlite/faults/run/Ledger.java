@@ -14,13 +14,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What came of every cell that ran, as JSON lines in one file, so that a long matrix can be run in pieces: what is VALID already
- * with this build is not run again. Not thread-safe.
+ * A JSON lines file with the result of every cell. It lets a long matrix resume without rerunning cells that are
+ * already VALID with the current build. Not thread-safe.
  */
 final class Ledger {
     private static final Gson GSON = new Gson();
 
-    /** One run. */
+    /** The result of one run. */
     record Entry(
             String build,
             String date,
@@ -53,7 +53,11 @@ final class Ledger {
         this.build = build;
     }
 
-    /** @param build what the nodes are made of now */
+    /**
+     * Loads the ledger, which is empty if the file does not exist.
+     *
+     * @param build the fingerprint of the current build
+     */
     static Ledger open(Path file, String build) throws IOException {
         Ledger ledger = new Ledger(file, build);
         if (Files.exists(file)) {
@@ -64,7 +68,7 @@ final class Ledger {
         return ledger;
     }
 
-    /** Whether the cell was VALID with this build, whatever its seed. */
+    /** Returns whether the cell was VALID with this build, with any seed. */
     boolean knowsValid(Cell cell) {
         return entries.stream()
                 .anyMatch(entry -> entry.build().equals(build)
@@ -92,7 +96,7 @@ final class Ledger {
         Files.writeString(file, GSON.toJson(entry) + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
     }
 
-    /** The last run of each cell with this build, as a table in Markdown, and what they come to together. */
+    /** Returns a Markdown table of each cell's last run with this build, followed by totals. */
     List<String> table() {
         Map<String, Entry> last = new LinkedHashMap<>();
         entries.stream().filter(entry -> entry.build().equals(build)).forEach(entry -> last.put(entry.cell(), entry));

@@ -8,13 +8,13 @@ import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
-/** Sets of cells by name. */
+/** The named sets of cells. */
 final class Matrix {
     private static final int QUICK_SECONDS = 10;
     private static final int FULL_SECONDS = 8;
     private static final int SOAK_SECONDS = 300;
 
-    /** Each workload, under faults that between them stop processes, links and disks, and change members. */
+    /** The quick matrix: every workload, and a mix of process, link, disk and membership faults. */
     private static final List<String> QUICK = List.of(
             "restore kill-leader",
             "membership none",
@@ -32,7 +32,7 @@ final class Matrix {
             "sql-bank disk-full-one",
             "sql-register partition-leader");
 
-    /** On five nodes. */
+    /** The cells with two concurrent faults, which run on five nodes. */
     private static final List<String> PAIRS = List.of(
             "append partition-halves+kill-one",
             "register pause-leader+partition-one",
@@ -49,7 +49,11 @@ final class Matrix {
 
     private Matrix() {}
 
-    /** @throws IllegalArgumentException if there is no such set */
+    /**
+     * Returns the cells of the named set.
+     *
+     * @throws IllegalArgumentException if the name is unknown
+     */
     static List<Cell> of(String name, long seed) {
         List<Cell> cells = new ArrayList<>();
         switch (name) {
@@ -68,17 +72,18 @@ final class Matrix {
         return List.copyOf(cells.subList(0, Math.min(size, cells.size())));
     }
 
-    /** Whether a set is so large that it is run in pieces. */
+    /** Returns whether the set is resumable, so that cells that are already VALID are skipped. */
     static boolean inPieces(@Nullable String name) {
         return "full".equals(name) || "soak".equals(name);
     }
 
-    /** Every workload under every fault on three nodes, and pairs of faults on five. */
+    /** Adds every combination of workload and fault on three nodes, and the fault pairs on five. */
     private static void full(List<Cell> cells, long seed, int seconds) {
         for (FaultKind fault : FaultKind.values()) {
             for (Workload workload : Workload.values()) {
                 boolean changesMembers = workload == Workload.MEMBERSHIP;
-                boolean twice = changesMembers && fault == FaultKind.MEMBERS; // which it has anyway
+                // the workload already includes this fault
+                boolean twice = changesMembers && fault == FaultKind.MEMBERS;
                 if (!(changesMembers && fault.needsLinks()) && !twice) {
                     cells.add(new Cell(workload, List.of(fault), 3, seconds, seed + cells.size()));
                 }

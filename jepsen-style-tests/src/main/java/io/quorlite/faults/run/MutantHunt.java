@@ -15,29 +15,36 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Proves that the harness notices a mutant: runs its cell, with another seed where chance was kind to the mutant, until a
- * checker says INVALID. Immutable.
+ * Verifies that the harness detects a mutant: runs its cell with up to three seeds, until a checker reports INVALID.
+ * Immutable.
  */
 public final class MutantHunt {
     private static final int TRIES_MAX = 3;
-    /** A busy machine alone could bring these about, as mutants are not waited for as long. */
+    /**
+     * Verdicts that do not count as a detection: timeouts are shorter for mutants, so a busy machine alone can cause
+     * them.
+     */
     private static final Set<String> IMPATIENT = Set.of("recovery", "final-reads", "settling");
 
     private final Path launcher;
     private final Path out;
 
-    /** @param out where the folders of the runs go */
+    /**
+     * Creates a hunt.
+     *
+     * @param out the parent of the runs' output folders
+     */
     public MutantHunt(Path launcher, Path out) {
         this.launcher = launcher;
         this.out = out;
     }
 
     /**
-     * What came of a hunt.
+     * The result of testing one mutant.
      *
-     * @param checkers that said INVALID, none where the mutant got away
-     * @param cell the last that ran
-     * @param millis from the start of the first cell's nodes to the verdict
+     * @param checkers the checkers that reported INVALID; empty if the mutant went undetected
+     * @param cell the last cell that ran
+     * @param millis the time from the start of the first cell to the verdict
      */
     public record Catch(Mutant mutant, Cell cell, List<String> checkers, int tries, long millis, String finding) {
         public Catch {
@@ -48,7 +55,7 @@ public final class MutantHunt {
             return !checkers.isEmpty();
         }
 
-        /** One line for a person. */
+        /** Returns a one-line summary. */
         public String line() {
             return String.format(
                     Locale.ROOT,
@@ -63,7 +70,7 @@ public final class MutantHunt {
                     String.join(", ", checkers));
         }
 
-        /** One row of the table in the README. */
+        /** Returns a Markdown table row, as used in the README. */
         public String row() {
             return String.format(
                     Locale.ROOT,
@@ -79,7 +86,11 @@ public final class MutantHunt {
         }
     }
 
-    /** @throws IllegalStateException if no node became the mutant: the server has changed, the mutant must follow */
+    /**
+     * Runs a mutant until it is detected or the attempts run out.
+     *
+     * @throws IllegalStateException if the mutant could not be injected and must be updated to match the server
+     */
     public Catch hunt(Mutant mutant, long seed) throws IOException, InterruptedException {
         long begin = System.nanoTime();
         for (int tries = 1; ; tries++) {
@@ -104,12 +115,16 @@ public final class MutantHunt {
         }
     }
 
-    /** A mutant that is none would be told to have escaped, or be caught for something else. */
+    /**
+     * Verifies from the logs that the agent modified all target classes. Otherwise the result would say nothing about
+     * the mutant.
+     */
     private static void requireChanged(Mutant mutant, Path folder) throws IOException {
         List<String> said = new ArrayList<>();
         try (Stream<Path> logs = Files.walk(folder.resolve("logs"))) {
             for (Path log : logs.filter(Files::isRegularFile).toList()) {
-                Files.readAllLines(log, StandardCharsets.ISO_8859_1).stream() // of a killed node, half a character
+                // a killed node may leave a truncated UTF-8 character
+                Files.readAllLines(log, StandardCharsets.ISO_8859_1).stream()
                         .filter(line -> line.startsWith(MutantAgent.CHANGED) || line.startsWith(MutantAgent.FAILED))
                         .forEach(said::add);
             }

@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * What came of a run. Immutable.
+ * The result of a run. Immutable.
  *
- * @param faults how many there were
- * @param down nodes that rightly refused to run on at the end, having found damage
+ * @param faults the number of injected faults
+ * @param down the nodes that legitimately stayed down because they detected corruption
  */
 public record Result(
         Cell cell,
@@ -25,7 +25,9 @@ public record Result(
         down = List.copyOf(down);
     }
 
-    /** INVALID if any promise was broken, else UNKNOWN if any could not be decided, else VALID. */
+    /**
+     * Returns INVALID if any guarantee was violated, otherwise UNKNOWN if any check was inconclusive, otherwise VALID.
+     */
     public Verdict.Kind kind() {
         if (verdicts.stream().anyMatch(verdict -> verdict.kind() == Verdict.Kind.INVALID)) {
             return Verdict.Kind.INVALID;
@@ -35,12 +37,12 @@ public record Result(
                 : Verdict.Kind.UNKNOWN;
     }
 
-    /** Every verdict in full. */
+    /** Returns the full text of every verdict. */
     public List<String> explanations() {
         return verdicts.stream().map(Verdict::explanation).toList();
     }
 
-    /** One line for a person. */
+    /** Returns a one-line summary. */
     public String line() {
         String why = verdicts.stream()
                 .filter(verdict -> !verdict.isValid())

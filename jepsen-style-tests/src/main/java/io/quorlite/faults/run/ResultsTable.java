@@ -12,8 +12,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What came of many cells, in Markdown: one fault on three nodes as a grid of faults and workloads, everything else as a list. A cell reads
- * calls that were ok / that failed / whose outcome is unknown · faults.
+ * A Markdown summary of many runs. Single faults on three nodes form a grid of faults by workloads; other runs are
+ * listed. Each entry shows the numbers of successful, failed and unknown calls, and of faults.
  */
 final class ResultsTable {
     private static final int GRID_NODES = 3;
@@ -35,7 +35,10 @@ final class ResultsTable {
         }
     }
 
-    /** The workload of members has their coming and going beside whatever else it is run with. */
+    /**
+     * Returns the entry's row in the grid. It omits the {@code members} fault that the membership workload always
+     * includes.
+     */
     private static String fault(Ledger.Entry entry) {
         if (!entry.workload().equals(Workload.MEMBERSHIP.argument())) {
             return entry.nemesis();

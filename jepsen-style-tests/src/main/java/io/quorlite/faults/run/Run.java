@@ -36,8 +36,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One cell from an empty cluster to a verdict: load and faults; heal; wait until the cluster is whole; final reads and a hash
- * from every node; wait for the watches; check.
+ * The execution of one cell. It starts an empty cluster, applies load and faults, heals the faults, and waits for
+ * recovery. It then reads and hashes every node, waits for the watches, and runs the checkers.
  */
 public final class Run {
     private static final int WORKERS = 8;
@@ -46,11 +46,11 @@ public final class Run {
     private static final Duration START_LIMIT = Duration.ofSeconds(60);
     private static final Duration HEALTH_LIMIT = Duration.ofSeconds(60);
     private static final long SETTLE_SECONDS = 30;
-    /** Mutants often never become whole again, and are judged by what the history says. */
+    /** A shorter recovery timeout for mutants, which often never recover and are judged by the history. */
     private static final Duration MUTANT_HEALTH_LIMIT = Duration.ofSeconds(10);
 
     private static final long MUTANT_SETTLE_SECONDS = 5;
-    /** A node takes a while to find its damage: who should be healthy is asked anew after so long. */
+    /** The interval for rechecking which nodes should be healthy, because a node takes time to detect corruption. */
     private static final Duration HEALTH_LOOK = Duration.ofSeconds(5);
 
     private static final long LEASE_BOUND_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -76,14 +76,14 @@ public final class Run {
     /**
      * Runs a cell.
      *
-     * @param launcher the node agent's
-     * @param folder an empty folder for everything that is left of the run
+     * @param launcher the {@code node-agent} launcher
+     * @param folder an empty folder for the run's output
      */
     public static Result of(Cell cell, Path launcher, Path folder) throws IOException, InterruptedException {
         return of(cell, null, launcher, folder);
     }
 
-    /** The same with nodes that are {@code mutant}; null for the server as it is. */
+    /** Runs a cell with {@code mutant} injected, or with the unmodified server if it is null. */
     static Result of(Cell cell, @Nullable Mutant mutant, Path launcher, Path folder)
             throws IOException, InterruptedException {
         Run run = new Run(cell, mutant, folder);
@@ -114,7 +114,7 @@ public final class Run {
         return result;
     }
 
-    /** Snapshots come often, and keep so little of the log that a node which was away needs one. */
+    /** Returns node options for frequent snapshots and a short log tail, so that a lagging node needs a snapshot. */
     private static List<String> options(Cell cell) {
         Random random = new Random(cell.seed());
         return List.of(
@@ -166,7 +166,7 @@ public final class Run {
         }
     }
 
-    /** Load and faults, until the time is over. */
+    /** Applies load and faults for the cell's duration. */
     private void harm(FaultCluster cluster, HistoryRecorder history, Load load, Watching watching)
             throws IOException, InterruptedException {
         history.phase("load");
@@ -187,7 +187,10 @@ public final class Run {
         crew.stop();
     }
 
-    /** Starts what stopped by itself, and waits until the cluster is whole; nodes that found damage may stay away. */
+    /**
+     * Restarts stopped nodes and waits for the cluster to recover. Nodes that detected injected corruption may stay
+     * down.
+     */
     private void recover(FaultCluster cluster, HistoryRecorder history) throws IOException, InterruptedException {
         cluster.startAll();
         long deadline = System.nanoTime() + (mutant == null ? HEALTH_LIMIT : MUTANT_HEALTH_LIMIT).toNanos();
@@ -203,7 +206,10 @@ public final class Run {
         history.phase(HistoryLine.Phase.FINAL_READS);
     }
 
-    /** Nodes that ended by themselves although nothing harms them any more: no busy machine brings that about. */
+    /**
+     * Returns a {@code survival} verdict if nodes exited after all faults were healed, which a busy machine cannot
+     * explain.
+     */
     private List<Verdict> ended(FaultCluster cluster) {
         List<String> ended = healthy(cluster).stream()
                 .filter(node -> !cluster.node(node).isAlive())
@@ -213,7 +219,7 @@ public final class Run {
         return ended.isEmpty() ? List.of() : List.of(Verdict.invalid("survival", "nodes that stay", ended));
     }
 
-    /** What is wrong with the nodes that should run, after a few seconds' wait; null where nothing is. */
+    /** Waits a few seconds for the nodes to become healthy. Returns the problem, or null if they are healthy. */
     private @Nullable AssertionError unhealthy(FaultCluster cluster) throws InterruptedException {
         try {
             cluster.awaitHealth(healthy(cluster), HEALTH_LOOK);
@@ -223,7 +229,7 @@ public final class Run {
         }
     }
 
-    /** The nodes that run; notes those that refuse to for being damaged. */
+    /** Returns the nodes that should be running, and records those that exited because of injected corruption. */
     private List<Integer> healthy(FaultCluster cluster) {
         boolean mayRefuse = cell.faults().stream().anyMatch(FaultKind::mayDisable);
         List<Integer> healthy = new ArrayList<>();
@@ -276,7 +282,10 @@ public final class Run {
                 folder);
     }
 
-    /** Of SQL, transactions; else calls of the store, which other workloads' operations are made of. */
+    /**
+     * Counts the operations with this outcome. Workload operations count only for SQL workloads; other workloads count
+     * their store calls.
+     */
     private long count(History history, Outcome outcome) {
         return history.operations().stream()
                 .filter(operation -> cell.workload().isSql() || operation.request() instanceof StoreRequest)

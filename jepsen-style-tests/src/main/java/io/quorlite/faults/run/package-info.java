@@ -1,4 +1,4 @@
-/** Whole runs: a cluster, a load, faults, what is asked when they are over, and what the checkers say of it. */
+/** The execution of runs: cluster setup, load, faults, final reads and checking. */
 @NullMarked
 package io.quorlite.faults.run;
 

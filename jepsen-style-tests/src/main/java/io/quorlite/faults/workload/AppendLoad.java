@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Transactions over lists: a read of every list they name, and a write that holds only where none of them has changed. */
+/** Transactions over lists. Each reads its lists, then writes on condition that none of them has changed. */
 final class AppendLoad implements Load {
     private final Lists lists = new Lists();
 
@@ -67,7 +67,10 @@ final class AppendLoad implements Load {
         }
     }
 
-    /** The steps with what they read, one after the other; {@code written} becomes the lists that they append to. */
+    /**
+     * Executes the steps against {@code found}, and returns them with their read results. Stores the modified lists in
+     * {@code written}.
+     */
     private static List<ListStep> played(
             List<ListStep> steps, Map<String, KeyValue> found, Map<String, List<Long>> written) {
         List<ListStep> played = new ArrayList<>();

@@ -14,13 +14,13 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Transfers between accounts by transactions on both, and reads of all accounts at once. Balances may be negative. */
+/** Transactional transfers between accounts, and atomic reads of all accounts. Balances may be negative. */
 public final class BankLoad implements Load {
     private static final int ACCOUNTS = 8;
     private static final long EACH = 100;
     private static final String PREFIX = "bank/";
 
-    /** What is on all accounts together. */
+    /** The sum of all balances. */
     public static final long TOTAL = ACCOUNTS * EACH;
 
     public static SortedSet<String> accounts() {

@@ -4,7 +4,7 @@ import io.quorlite.faults.client.Worker;
 import io.quorlite.faults.history.KeyRange;
 import io.quorlite.faults.history.StoreRequest;
 
-/** Compactions, some way behind the newest revision. */
+/** Compacts the store to a revision some distance below the latest. */
 public final class Compacting {
     private static final int KEPT_MIN = 300;
     private static final int KEPT_MAX = 900;
@@ -16,7 +16,7 @@ public final class Compacting {
         this.worker = worker;
     }
 
-    /** One compaction, where there is something to compact. */
+    /** Compacts once, if there are enough revisions. */
     public void step() throws InterruptedException {
         compact(0);
     }

@@ -8,7 +8,7 @@ import io.quorlite.faults.history.Response;
 import io.quorlite.faults.history.StoreRequest;
 import java.util.List;
 
-/** Objects that are created, updated and deleted if they are still what was read, and lists in pages at one revision. */
+/** Kubernetes-style load: optimistic creates, updates and deletes, and paginated lists at one revision. */
 final class KubernetesLoad implements Load {
     private static final String PREFIX = "/registry/pods/";
     private static final int OBJECTS = 60;
@@ -41,7 +41,7 @@ final class KubernetesLoad implements Load {
         }
     }
 
-    /** As the API server does: what the failed transaction read is taken for the next try. */
+    /** Retries with the revision that the failed transaction read, as kube-apiserver does. */
     private void retry(Worker worker, String key, Response.RangeResult now) throws InterruptedException {
         long revision = now.kvs().isEmpty() ? 0 : now.kvs().get(0).modRevision();
         worker.call(new StoreRequest.Txn(

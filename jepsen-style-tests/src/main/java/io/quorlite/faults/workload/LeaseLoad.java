@@ -6,7 +6,10 @@ import io.quorlite.faults.history.StoreRequest;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 
-/** Leases with keys, some renewed for a while, that are revoked or left to end, and asked after. */
+/**
+ * Grants leases with keys and renews some of them. Each is then revoked or left to expire, and some have their TTL
+ * queried.
+ */
 final class LeaseLoad implements Load {
     private final Unique unique = new Unique();
 

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/** The lists of a run, which are given up for new ones before they are long, and transactions over them. Thread-safe. */
+/** A generator of list transactions. It switches to new lists periodically, to keep them short. Thread-safe. */
 final class Lists {
     private static final int LISTS = 6;
     private static final int STEPS_MAX = 4;
@@ -13,7 +13,7 @@ final class Lists {
 
     private final Load.Unique unique = new Load.Unique();
 
-    /** The steps of one transaction; no other appends the same elements. */
+    /** Returns the steps of a random transaction. Appended elements are unique within the run. */
     List<ListStep> steps(Random random) {
         long generation = unique.next() / ELEMENTS_PER_GENERATION;
         List<ListStep> steps = new ArrayList<>();
@@ -25,7 +25,7 @@ final class Lists {
         return steps;
     }
 
-    /** A read of every list that there may be by now. */
+    /** Returns a read of every list that may exist. */
     List<ListStep> everything() {
         List<ListStep> steps = new ArrayList<>();
         long newest = unique.next() / ELEMENTS_PER_GENERATION;

@@ -3,12 +3,12 @@ package io.quorlite.faults.workload;
 import io.quorlite.faults.client.Worker;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** What the workers of a run do. Thread-safe: many workers take steps at once. */
+/** The behaviour of a run's workers. Thread-safe: many workers call {@link #step} concurrently. */
 public interface Load {
-    /** What must be there before the others begin; called once, in a healthy cluster. */
+    /** Creates the initial data. Called once, on a healthy cluster, before the workers start. */
     default void setUp(Worker worker) throws InterruptedException {}
 
-    /** One small piece of work, a few calls. */
+    /** Performs one operation, which consists of a few calls. */
     void step(Worker worker) throws InterruptedException;
 
     /** Does the work of an operator or of one special client. A single thread calls it repeatedly, beside the steps. */
@@ -17,10 +17,10 @@ public interface Load {
     /** Finishes the work of {@link #operate}. Called once, after the cluster has recovered and before the final reads. */
     default void settle(Worker worker, Watching watching) throws InterruptedException {}
 
-    /** Reads whatever the checkers want read last; called for each node in turn, when the cluster is whole again. */
+    /** Performs the final reads that the checkers need. Called for each node after the cluster has recovered. */
     default void finalReads(Worker worker) throws InterruptedException {}
 
-    /** Names that no other call of the run gives: values, elements, lease ids. Thread-safe. */
+    /** A generator of values, elements and lease ids that are unique within a run. Thread-safe. */
     final class Unique {
         private final AtomicLong next = new AtomicLong();
 

@@ -3,7 +3,7 @@ package io.quorlite.faults.workload;
 import io.quorlite.faults.checkers.suite.Workload;
 import io.quorlite.faults.cluster.FaultCluster;
 
-/** Which load is a workload's. */
+/** Creates the {@link Load} of a workload. */
 public final class Loads {
     private Loads() {}
 

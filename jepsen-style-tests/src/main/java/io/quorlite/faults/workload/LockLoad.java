@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 
-/** Locks: a key that whoever creates it holds, on a lease that the holder renews. */
+/** Acquires, renews and releases locks. A lock is a key that its holder created and attached to a lease. */
 final class LockLoad implements Load {
     private static final int LOCKS = 3;
     private static final long TTL_SECONDS = 3;
@@ -61,7 +61,7 @@ final class LockLoad implements Load {
                 worker.endLike(renewed);
             }
         }
-        if (worker.random().nextInt(4) > 0) { // else it is forgotten, and ends with its lease
+        if (worker.random().nextInt(4) > 0) { // otherwise the lock is abandoned and expires with its lease
             worker.begin(new WorkloadRequest.LockRelease(lock, owner));
             Worker.Result revoked = worker.call(new StoreRequest.LeaseRevoke(lease));
             if (revoked.isOk()) {
@@ -72,7 +72,7 @@ final class LockLoad implements Load {
         }
     }
 
-    /** The lease was asked for after the lock was, so that what is counted from the latter is no longer. */
+    /** Returns a hold of one TTL. This is safe, because the lock operation began before its lease request was sent. */
     private static Response held(long fence) {
         return new Response.LockHeld(fence, TimeUnit.SECONDS.toNanos(TTL_SECONDS));
     }

@@ -11,19 +11,25 @@ import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** Reads, writes, deletions and compare-and-sets of a few keys, which are given up for new ones before they are old. */
+/**
+ * Reads, writes, deletes and compare-and-sets of a few keys. It switches to new keys periodically, to keep each key's
+ * history short.
+ */
 final class RegisterLoad implements Load {
     private static final int KEYS = 4;
     private static final int STEPS_PER_GENERATION = 400;
 
-    /** Where the keys are. */
+    /** The storage of the registers: keys or SQL rows. */
     interface Registers {
         default void setUp(Worker worker) throws InterruptedException {}
 
-        /** The answer; null where there is none. */
+        /** Executes a request and returns its response, or null if it did not succeed. */
         @Nullable Response call(Worker worker, StoreRequest request) throws InterruptedException;
 
-        /** A last read at the worker's node and no other. Of the store's keys every run reads all anyway. */
+        /**
+         * Performs a final read on the worker's current node. The default does nothing, because every run ends by
+         * reading all keys.
+         */
         default void readHere(Worker worker, StoreRequest.Range read) throws InterruptedException {}
     }
 

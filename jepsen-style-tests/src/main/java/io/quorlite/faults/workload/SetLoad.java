@@ -10,7 +10,7 @@ import io.quorlite.faults.history.WorkloadRequest;
 import java.util.Arrays;
 import java.util.List;
 
-/** Sets that are each one key's value, added to by compare-and-set and read whole. */
+/** Grow-only sets, each stored in one key's value and extended by compare-and-set. */
 final class SetLoad implements Load {
     private static final int ADDS_PER_SET = 250;
     private static final int TRIES = 3;

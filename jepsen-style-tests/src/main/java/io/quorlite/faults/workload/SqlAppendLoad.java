@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** SQL transactions over lists, a row each: an append reads the row, and writes it back longer. */
+/** SQL transactions over lists, with one row per list. An append is a read-modify-write of the row. */
 final class SqlAppendLoad implements Load {
     private final Lists lists = new Lists();
 
@@ -33,7 +33,7 @@ final class SqlAppendLoad implements Load {
         }
     }
 
-    /** What every member has of every list: an append that was lost is missed here at the latest. */
+    /** Reads every list on the worker's node, which exposes any lost append. */
     @Override
     public void finalReads(Worker worker) throws InterruptedException {
         List<ListStep> steps = lists.everything();

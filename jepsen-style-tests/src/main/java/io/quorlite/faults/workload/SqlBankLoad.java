@@ -14,7 +14,7 @@ import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The bank as an application on SQL has it: a transfer reads two balances, and writes what it has made of them. */
+/** The bank workload in SQL. A transfer reads two balances, computes the new ones in the client, and writes them. */
 final class SqlBankLoad implements Load {
     private static final List<String> ACCOUNTS = List.copyOf(BankLoad.accounts());
 
@@ -86,7 +86,7 @@ final class SqlBankLoad implements Load {
         return new Response.Balances(balances);
     }
 
-    /** Statement after statement, which see the same moment. */
+    /** Reads the balances with separate statements, which must see the same snapshot. */
     private static Response balancesOneByOne(Connection connection) throws SQLException {
         SortedMap<String, Long> balances = new TreeMap<>();
         for (String account : ACCOUNTS) {

@@ -15,14 +15,14 @@ import java.sql.SQLException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Registers that are rows of a table: what {@link RegisterLoad} asks the store, an application on SQL does itself. */
+/** Registers stored as table rows. Translates the requests of {@link RegisterLoad} to SQL. */
 final class SqlRegisters implements RegisterLoad.Registers {
     @Override
     public void setUp(Worker worker) throws InterruptedException {
         worker.sql().setUp(List.of("CREATE TABLE IF NOT EXISTS register (name TEXT PRIMARY KEY, value TEXT NOT NULL)"));
     }
 
-    /** Reads alone, and everything else in a transaction. */
+    /** Runs reads in auto-commit mode, and other requests in a transaction. */
     @Override
     public @Nullable Response call(Worker worker, StoreRequest request) throws InterruptedException {
         WorkloadRequest told = new WorkloadRequest.InSql(request);
@@ -60,13 +60,13 @@ final class SqlRegisters implements RegisterLoad.Registers {
         throw new IllegalArgumentException("nothing that is done to a register: " + request);
     }
 
-    /** Reads, compares in the program, and writes. */
+    /** Performs a compare-and-set as a read, a client-side comparison and a write. */
     private static Response set(Connection connection, Compare compare, List<StoreRequest> success)
             throws SQLException {
         List<KeyValue> found = found(connection, compare.range());
         boolean holds = compare.target() == Compare.Target.VALUE
                 ? !found.isEmpty() && found.get(0).value().equals(compare.text())
-                : found.isEmpty(); // created at revision 0
+                : found.isEmpty(); // create revision 0 means that the key is absent
         if (holds) {
             for (StoreRequest write : success) {
                 answer(connection, write);

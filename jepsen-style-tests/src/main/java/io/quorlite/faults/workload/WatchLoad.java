@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/** Something for watches to tell: single writes, and transactions that change several keys in one revision. */
+/** Generates watch events: single writes, and transactions that change several keys in one revision. */
 final class WatchLoad implements Load {
     static final int KEYS = 20;
     static final String PREFIX = "watched/";

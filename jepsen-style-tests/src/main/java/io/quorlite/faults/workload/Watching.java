@@ -12,12 +12,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The watches of a run. On each node one tells of everything from the first revision on, and is asked for anew where it
- * broke off; beside these come and go others, on some of the keys, from the past, now and the future. One thread uses it.
+ * The watches of a run. Each node has a watch on all keys from revision 1, which is resumed after a break. Additional
+ * watches on key ranges are opened and canceled at random, and start at past, current or future revisions. Not
+ * thread-safe unless noted.
  */
 public final class Watching {
     private static final int REVISIONS_AROUND = 400;
-    /** A node that is down is not asked again at every look. */
+    /** The number of polls between attempts to reopen a watch on a node that is down. */
     private static final int LOOKS_BETWEEN_TRIES = 5;
 
     private final Worker.Cluster cluster;
@@ -33,8 +34,10 @@ public final class Watching {
     private int looks;
 
     /**
-     * @param ranges what the others are on
-     * @param othersMax how many of them there are at a time
+     * Opens a watch on all keys on each node.
+     *
+     * @param ranges the key ranges for the additional watches
+     * @param othersMax the most additional watches at a time
      */
     public Watching(
             Worker.Cluster cluster, HistoryRecorder history, Random random, List<KeyRange> ranges, int othersMax) {
@@ -48,7 +51,10 @@ public final class Watching {
         }
     }
 
-    /** Looks after the watches once; every tenth of a second or so. */
+    /**
+     * Reopens broken watches. If {@code more}, also opens, cancels and queries additional watches. Call it about every
+     * 100 ms.
+     */
     public void look(boolean more) {
         for (int node = 0; node < everything.size(); node++) {
             openAgain(node);
@@ -96,8 +102,8 @@ public final class Watching {
     }
 
     /**
-     * Waits until each watch on one of {@code nodes}, and all others that are still open, have told of everything up to
-     * {@code revision}; false if that takes too long.
+     * Waits until the watches on all keys of {@code nodes}, and all other open watches, have reported up to
+     * {@code revision}. Returns false on timeout.
      */
     public boolean settle(List<Integer> nodes, long revision, long seconds) throws InterruptedException {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
@@ -106,7 +112,8 @@ public final class Watching {
             looks++;
             List<RecordedWatch> behind = new ArrayList<>(others);
             behind.addAll(atBoundary);
-            // Those on a node that is gone, too, until they are known to be over: an open one is held to its word.
+            // Include watches on stopped nodes until they have ended, because the checker requires every open watch to
+            // be complete.
             behind.addAll(everything);
             behind.removeIf(watch -> watch.isOver()
                     ? !nodes.contains(everything.indexOf(watch))
@@ -120,7 +127,7 @@ public final class Watching {
         return false;
     }
 
-    /** The run is over: what the watches still hear is not written down. */
+    /** Stops recording all watches, at the end of the run. */
     public void leave() {
         everything.forEach(RecordedWatch::leave);
         others.forEach(RecordedWatch::leave);

@@ -3,7 +3,7 @@ package io.quorlite.faults.workload;
 import io.quorlite.faults.client.Worker;
 import io.quorlite.faults.history.StoreRequest;
 
-/** A load on SQL, and a few keys that change meanwhile: log, snapshots and copies have both. */
+/** An SQL load with occasional key writes, so that the log and the snapshots contain both kinds of data. */
 final class WithKeys implements Load {
     private static final int KEYS = 20;
 

@@ -1,4 +1,4 @@
-/** What clients do while a cluster is harmed: each workload makes other promises of the store decidable. */
+/** The client workloads that run during faults. Each makes different guarantees checkable. */
 @NullMarked
 package io.quorlite.faults.workload;
 

@@ -2,16 +2,16 @@ package io.quorlite.faults.checkers.linearizability;
 
 import org.jspecify.annotations.Nullable;
 
-/** A string that is read, replaced and appended to: the key-value object of porcupine's test data. */
+/** A model of a string with get, put and append operations: the key-value object of Porcupine's test data. */
 public final class AppendModel implements Model<String, AppendModel.Input, String> {
-    /** What is done with the string. */
+    /** The operations on the string. */
     public enum Kind {
         GET,
         PUT,
         APPEND
     }
 
-    /** One call; the text counts for nothing in a get. The answer of a get is the string, of others anything. */
+    /** One operation. A get ignores {@code text} and returns the string; the output of other operations is ignored. */
     public record Input(Kind kind, String text) {}
 
     @Override

@@ -8,19 +8,19 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The configurations a search has been in: which completed calls have taken effect, which unknown ones, and the state. Not
- * thread-safe.
+ * The configurations that a search has visited. A configuration consists of the linearized completed calls, the
+ * linearized calls of unknown outcome, and the model's state. Not thread-safe.
  *
- * <p>Of two configurations with the same completed calls and the same state, the one that has used up fewer unknown calls
- * can do all the other can; so one that is no better than a known one is a dead end. Without this rule each unknown call
- * doubles the search.
+ * <p>If two configurations have the same completed calls and state, the one that used a subset of the other's unknown
+ * calls dominates it. Dominated configurations are pruned. Without this rule, each unknown call would double the search
+ * space.
  */
 final class Configurations<S> {
     private record Key<S>(BitSet completed, S state) {}
 
     private final Map<Key<S>, List<BitSet>> seen = new HashMap<>();
 
-    /** Whether this configuration is better than all before; if so it is kept. */
+    /** Records a configuration and returns true, unless a visited configuration dominates it. */
     boolean add(BitSet completed, BitSet unknown, S state) {
         Key<S> probe = new Key<>(completed, state);
         List<BitSet> known = seen.get(probe);

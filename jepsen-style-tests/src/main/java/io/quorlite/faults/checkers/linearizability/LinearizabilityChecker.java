@@ -10,16 +10,20 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Decides whether calls on independent objects are linearizable, object by object. Thread-safe.
+ * A linearizability check of calls on independent objects, one object at a time. Thread-safe.
  *
- * <p>The time for all objects together is bounded; where it runs out before a violation is found the verdict is UNKNOWN.
+ * <p>One timeout covers all objects. If it expires before a violation is found, the verdict is UNKNOWN.
  */
 public final class LinearizabilityChecker {
     private final String name;
     private final LongSupplier nanoTime;
     private final long timeoutNanos;
 
-    /** @param nanoTime the clock that {@code timeoutNanos} is measured by */
+    /**
+     * Creates a checker.
+     *
+     * @param nanoTime the clock that measures {@code timeoutNanos}
+     */
     public LinearizabilityChecker(String name, LongSupplier nanoTime, long timeoutNanos) {
         this.name = name;
         this.nanoTime = nanoTime;

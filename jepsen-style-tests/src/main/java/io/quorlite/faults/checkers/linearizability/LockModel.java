@@ -3,12 +3,12 @@ package io.quorlite.faults.checkers.linearizability;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A lock that one owner at a time holds. The state is who holds it. */
+/** A model of an exclusive lock. The state is the current owner. */
 public final class LockModel implements Model<Optional<String>, LockModel.Input, Boolean> {
     /**
-     * Takes the lock, or gives it back.
+     * A lock operation.
      *
-     * @param acquire whether it is taken
+     * @param acquire true to acquire the lock, false to release it
      */
     public record Input(String owner, boolean acquire) {}
 
@@ -17,9 +17,14 @@ public final class LockModel implements Model<Optional<String>, LockModel.Input,
         return Optional.empty();
     }
 
-    /** @param done whether the owner now has it, or has given it back; false only where the lock was not as needed */
+    /**
+     * Returns the next state, or null if the result is impossible.
+     *
+     * @param done whether the operation succeeded; it may fail only if the lock is taken (acquire) or not held by the
+     *     owner (release)
+     */
     @Override
-    @SuppressWarnings("NullableOptional") // the state is an Optional, and null says that there is no next one
+    @SuppressWarnings("NullableOptional") // the state is an Optional, and null means an illegal transition
     public @Nullable Optional<String> step(Optional<String> state, Input input, @Nullable Boolean done) {
         boolean possible = input.acquire() ? state.isEmpty() : state.equals(Optional.of(input.owner()));
         if (done != null && done != possible) {

@@ -4,25 +4,26 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A sequential object: what its state becomes, and whether an answer fits. Deterministic and without side effects.
+ * The sequential specification of an object: its state transitions and legal outputs. Deterministic and free of side
+ * effects.
  *
- * @param <S> its states, immutable and with value equality
- * @param <I> what it is asked
- * @param <O> what it answers
+ * @param <S> the state, immutable and with value equality
+ * @param <I> an operation
+ * @param <O> the result of an operation
  */
 public interface Model<S, I, O> {
     S initial();
 
     /**
-     * The state after {@code input}, or null if the object cannot have answered {@code output} in {@code state}.
+     * Returns the state after {@code input}, or null if the object cannot return {@code output} in {@code state}.
      *
-     * @param output null where the answer is unknown, which fits every state
+     * @param output null if the result is unknown, which is legal in every state
      */
     @Nullable S step(S state, I input, @Nullable O output);
 
     /**
-     * The calls on one object, made easier to search without changing whether they are linearizable: unknown calls that
-     * cannot matter left out, those that differ only in what nobody can tell made equal.
+     * Simplifies the calls on one object without changing whether they are linearizable. It may drop irrelevant calls
+     * of unknown outcome, and make calls equal if their differences are unobservable.
      */
     default List<Call<I, O>> simplified(List<Call<I, O>> calls) {
         return calls;

@@ -19,14 +19,19 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Linearizability of single keys, blind to revisions: puts, deletions, linearizable reads, and transactions that put a key
- * if it holds a value or is absent. Where another kind of call wrote to a key, nothing can be decided of it.
+ * A linearizability check of single keys that ignores revisions. It covers puts, deletes, linearizable reads, and
+ * transactions that put a key if it has a given value or is absent. Any other write to a register makes the check
+ * inconclusive.
  */
 public final class RegisterChecker implements Checker {
     private final LinearizabilityChecker checker;
     private final KeyRange keys;
 
-    /** @param keys the keys that are used as registers; other keys are not looked at */
+    /**
+     * Creates a checker.
+     *
+     * @param keys the keys that are used as registers; other keys are ignored
+     */
     public RegisterChecker(LinearizabilityChecker checker, KeyRange keys) {
         this.checker = checker;
         this.keys = keys;
@@ -103,7 +108,7 @@ public final class RegisterChecker implements Checker {
         return new Output(answer.kvs().stream().map(kv -> kv.value()).findFirst(), true);
     }
 
-    /** The transaction as a compare-and-set of one key, or null if it is none. */
+    /** Returns the transaction as a compare-and-set of one key, or null if it has another form. */
     private static RegisterModel.@Nullable Cas asCas(StoreRequest.Txn txn) {
         if (txn.compares().size() != 1
                 || txn.success().size() != 1

@@ -6,24 +6,30 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** A register that may be absent, with compare-and-set by value. Reads are {@link Read}, and so on. */
+/** A model of a register that may be absent, with read, write and compare-and-set by value. */
 public final class RegisterModel implements Model<Optional<String>, RegisterModel.Input, RegisterModel.Output> {
-    /** Stands for every value that nobody looks for: no byte of a value is a character as high as this. */
+    /**
+     * A placeholder for values that are never read or compared. It cannot equal a real value, whose characters are
+     * bytes.
+     */
     private static final Optional<String> UNSEEN = Optional.of("\uffff");
 
-    /** What a register is asked. */
+    /** An operation on a register. */
     public sealed interface Input {}
 
-    /** Reads it. */
+    /** A read of the register. */
     public record Read() implements Input {}
 
-    /** Writes it; empty deletes. */
+    /** A write of the register. An empty value deletes it. */
     public record Write(Optional<String> value) implements Input {}
 
-    /** Writes it if it holds what is expected. */
+    /** A write that takes effect only if the register holds the expected value. */
     public record Cas(Optional<String> expected, Optional<String> value) implements Input {}
 
-    /** What it answers: what a read found, and whether a compare-and-set took place (true for others). */
+    /**
+     * The result of an operation: the value that a read found, and whether a compare-and-set succeeded (true for other
+     * operations).
+     */
     public record Output(Optional<String> found, boolean done) {
         public static Output done(boolean done) {
             return new Output(Optional.empty(), done);
@@ -36,7 +42,7 @@ public final class RegisterModel implements Model<Optional<String>, RegisterMode
     }
 
     @Override
-    @SuppressWarnings("NullableOptional") // the state is an Optional, and null says that there is no next one
+    @SuppressWarnings("NullableOptional") // the state is an Optional, and null means an illegal transition
     public @Nullable Optional<String> step(Optional<String> state, Input input, @Nullable Output output) {
         if (input instanceof Read) {
             return output == null || output.found().equals(state) ? state : null;
@@ -52,7 +58,10 @@ public final class RegisterModel implements Model<Optional<String>, RegisterMode
         throw new AssertionError(input);
     }
 
-    /** Unknown reads do nothing; of unknown writes that nobody reads or compares with, one is like another. */
+    /**
+     * Drops reads of unknown outcome. In writes of unknown outcome, replaces values that are never read or compared
+     * with one placeholder.
+     */
     @Override
     public List<Call<Input, Output>> simplified(List<Call<Input, Output>> calls) {
         Set<Optional<String>> looked = new HashSet<>();

@@ -12,22 +12,22 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The search of Wing and Gong with Lowe's memoisation ("Testing for linearizability", 2017), over the calls of one object:
- * try each call that may come first, go on with the rest, take it back where that leads nowhere. Not thread-safe; used once.
+ * The backtracking search of Wing and Gong, with Lowe's memoization ("Testing for linearizability", 2017), over the
+ * calls on one object. Single use; not thread-safe.
  *
- * <p>A call may come next if it began before the first end of those that have not taken effect. Calls with an unknown
- * outcome have no end: they are tried last, only where they change the state and the next call needs that, the
- * earliest of equal ones first; and they need not take effect at all.
+ * <p>A call may be linearized next if it began before every remaining call returned. Calls of unknown outcome never
+ * return, and need not take effect. They are tried last, and only if they change the state and the next call needs that
+ * change. Of equal unknown calls, the earliest is tried first.
  */
 final class Search<S, I, O> {
-    /** How a search ended. */
+    /** The result of a search. */
     enum Result {
         LINEARIZABLE,
         IMPOSSIBLE,
         OUT_OF_TIME
     }
 
-    /** How often the clock is looked at. */
+    /** The number of search steps between timeout checks. */
     private static final int STEPS_PER_LOOK = 1024;
 
     private final Model<S, I, O> model;
@@ -38,12 +38,12 @@ final class Search<S, I, O> {
     private final BitSet unknownDone = new BitSet();
     private final Configurations<S> configurations = new Configurations<>();
     private final Deque<Taken<S>> taken = new ArrayDeque<>();
-    /** By unknown call: the one before it, in the order of begins, that asks the same; negative where there is none. */
+    /** For each unknown call, the index of the previous unknown call with the same input, or -1. */
     private final int[] earlierEqual;
 
     private S state;
     private int doneCount;
-    /** The most completed calls that were in order at one time, and the state then. */
+    /** The largest set of completed calls that has been linearized so far. */
     private BitSet longest = new BitSet();
 
     private int longestCount;
@@ -62,7 +62,7 @@ final class Search<S, I, O> {
         link();
     }
 
-    /** Searches until it knows, or until {@code outOfTime} says so. */
+    /** Searches until there is a result or {@code outOfTime} returns true. */
     Result run(BooleanSupplier outOfTime) {
         @Nullable Entry candidate = head.next;
         int nextUnknown = 0;
@@ -74,7 +74,7 @@ final class Search<S, I, O> {
                 candidate = takeCompleted(candidate) ? head.next : candidate.next;
                 nextUnknown = 0;
             } else {
-                // All completed calls that may come next have been tried, or have just led nowhere.
+                // Every completed call that may come next has been tried without success.
                 int tried = nextUnknownToTry(nextUnknown, candidate);
                 if (tried >= 0) {
                     boolean went = takeUnknown(tried);
@@ -92,7 +92,7 @@ final class Search<S, I, O> {
         return Result.LINEARIZABLE;
     }
 
-    /** The most completed calls that could be put in order, and which could not follow. */
+    /** Describes the longest linearization found, and the calls that could not extend it. */
     String explanation() {
         List<String> stuck = new ArrayList<>();
         int firstEnd = Integer.MAX_VALUE;
@@ -131,7 +131,7 @@ final class Search<S, I, O> {
         return true;
     }
 
-    /** The next unknown call, from {@code from} on, that may come now; negative where there is none. */
+    /** Returns the first unknown call at or after {@code from} that may be linearized now, or -1. */
     private int nextUnknownToTry(int from, @Nullable Entry firstEnd) {
         int before = firstEnd == null
                 ? Integer.MAX_VALUE
@@ -163,9 +163,10 @@ final class Search<S, I, O> {
     }
 
     /**
-     * Whether the call would do the same had the unknown call just before it not taken effect, or had it taken effect after
-     * it: then that order, which is tried as well, will do. So an unknown call comes only just before one that needs it.
-     * Two unknown calls may stand either way round, else each order would leave it to the other.
+     * Returns whether the preceding unknown call could be omitted, or moved after {@code call}, with the same result.
+     * The search also tries that order, so this branch can be pruned: an unknown call is placed only directly before a
+     * call that needs it. Two unknown calls are never pruned for commuting, because each order would then defer to the
+     * other.
      */
     private boolean lastUnknownWasNotNeeded(Call<I, O> call, S next) {
         Taken<S> last = taken.peek();
@@ -212,7 +213,7 @@ final class Search<S, I, O> {
         return earlier;
     }
 
-    /** Lines up the begins and ends of the completed calls in their order. */
+    /** Links the invocations and responses of the completed calls into one list, in history order. */
     private void link() {
         List<Entry> entries = new ArrayList<>();
         for (int call = 0; call < completed.size(); call++) {
@@ -233,7 +234,7 @@ final class Search<S, I, O> {
         }
     }
 
-    /** What was put last, and the state it was put upon. */
+    /** A linearized call and the state before it, for backtracking. */
     private record Taken<S>(
             int call,
             boolean isUnknown,
@@ -247,7 +248,7 @@ final class Search<S, I, O> {
         }
     }
 
-    /** A begin or an end in the list of those that have not taken effect; the list's head stands for neither. */
+    /** An invocation or response in the linked list of calls that are not yet linearized. The head is a sentinel. */
     private static final class Entry {
         final int call;
         final boolean isEnd;
@@ -279,7 +280,7 @@ final class Search<S, I, O> {
             }
         }
 
-        /** Undoes {@link #unlink}; the last one unlinked is the first to be relinked. */
+        /** Undoes {@link #unlink}. Entries must be relinked in the reverse order of unlinking. */
         void relink() {
             if (previous != null) {
                 previous.next = this;

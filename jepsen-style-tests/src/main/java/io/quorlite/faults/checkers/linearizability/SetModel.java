@@ -5,15 +5,15 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** A set that grows: add one element, read all. */
+/** A model of a grow-only set. */
 public final class SetModel implements Model<SortedSet<String>, SetModel.Input, SortedSet<String>> {
-    /** What a set is asked. The answer of an add is any set. */
+    /** An operation on the set. The output of an add is ignored. */
     public sealed interface Input {}
 
-    /** Adds an element. */
+    /** An insertion of one element. */
     public record Add(String element) implements Input {}
 
-    /** Reads all elements. */
+    /** A read of all elements. */
     public record Read() implements Input {}
 
     @Override

@@ -1,4 +1,7 @@
-/** The search for an order of calls that a sequential object would allow: revision-blind, per key. */
+/**
+ * Per-key linearizability checking: a search for an order of calls that a sequential model allows. It does not use
+ * revisions.
+ */
 @NullMarked
 package io.quorlite.faults.checkers.linearizability;
 

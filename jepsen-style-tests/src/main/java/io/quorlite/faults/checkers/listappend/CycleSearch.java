@@ -13,9 +13,12 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Finds short cycles in a dependency graph, looking only at edges of some kinds. Stateless apart from the graph. */
+/** A search for short cycles in a dependency graph, restricted to given edge kinds. Its only state is the graph. */
 final class CycleSearch {
-    /** How many edges of a component are tried as the single RW edge of a cycle; beyond, the cycle counts as G2. */
+    /**
+     * The most RW edges per component that are tried as the only RW edge of a cycle. Beyond this limit, a cycle is
+     * classified as G2.
+     */
     private static final int SINGLE_TRIES_MAX = 500;
 
     private final DependencyGraph graph;
@@ -24,7 +27,7 @@ final class CycleSearch {
         this.graph = graph;
     }
 
-    /** A short cycle of edges of these kinds in each strongly connected component that has one. */
+    /** Returns one short cycle of the given edge kinds for each strongly connected component that has one. */
     List<List<Edge>> cycles(Set<Kind> kinds) {
         List<List<Edge>> cycles = new ArrayList<>();
         for (BitSet component : components(kinds)) {
@@ -36,7 +39,10 @@ final class CycleSearch {
         return cycles;
     }
 
-    /** The same, of cycles with an RW edge: just one of them if {@code single}, else at least one. */
+    /**
+     * Returns at most one cycle with an RW edge per strongly connected component. The cycle has exactly one RW edge if
+     * {@code single}, otherwise at least one.
+     */
     List<List<Edge>> cyclesWithRw(Set<Kind> kinds, boolean single) {
         List<List<Edge>> cycles = new ArrayList<>();
         for (BitSet component : components(kinds)) {
@@ -82,7 +88,7 @@ final class CycleSearch {
         return edges;
     }
 
-    /** The shortest path, breadth first; null where there is none. */
+    /** Returns the shortest path, found breadth first, or null if there is none. */
     private @Nullable List<Edge> path(int from, int to, BitSet within, Predicate<Edge> allowed) {
         Map<Integer, Edge> reachedBy = new HashMap<>();
         Deque<Integer> queue = new ArrayDeque<>(List.of(from));
@@ -117,7 +123,9 @@ final class CycleSearch {
         return new ArrayList<>(path);
     }
 
-    /** The strongly connected components of more than one node: Tarjan's algorithm, with a stack of its own. */
+    /**
+     * Returns the strongly connected components with more than one node, using an iterative form of Tarjan's algorithm.
+     */
     private List<BitSet> components(Set<Kind> kinds) {
         List<BitSet> components = new ArrayList<>();
         int[] order = new int[graph.size()];

@@ -12,24 +12,26 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which transaction must come before which, and why. Nodes are transactions by number and, above them, moments: the end of
- * each transaction leads to a moment, each moment to the next and to the transactions that began before the one after, so
- * that real time takes as many edges as there are transactions, not their square. Not changed once built.
+ * The ordering constraints between transactions. Immutable after construction.
+ *
+ * <p>The first nodes are the transactions, by number. The other nodes are points in time. Each committed transaction
+ * leads to the point of its completion, and each point leads to the next point and to the transactions that began
+ * between the two. Real-time order therefore needs a linear, not quadratic, number of edges.
  */
 final class DependencyGraph {
-    /** Why one must come before the other. */
+    /** The reason why an edge's source must precede its target. */
     enum Kind {
-        /** The other appended after it. */
+        /** Write-write: the target appended after the source. */
         WW,
-        /** The other read what it appended. */
+        /** Write-read: the target read the source's append. */
         WR,
-        /** It read what the other then appended to. */
+        /** Read-write: the source read a list before the target appended to it. */
         RW,
-        /** It was over before the other began. */
+        /** Real time: the source completed before the target began. */
         TIME
     }
 
-    /** An edge, with what a person needs to check it. */
+    /** An edge, with an explanation for reports. */
     record Edge(int from, int to, Kind kind, String why) {}
 
     private final List<List<Edge>> edges = new ArrayList<>();
@@ -55,7 +57,10 @@ final class DependencyGraph {
         return node < txns.all().size();
     }
 
-    /** Each element comes after the one before it; those acknowledged but never read come after the last that was. */
+    /**
+     * Adds WW edges between consecutive elements, and from the last element read to each acknowledged append that was
+     * never read.
+     */
     private void addWrites(String key, List<Long> order) {
         for (int i = 1; i < order.size(); i++) {
             ListTxns.Txn writer = txns.writer(key, order.get(i - 1));
@@ -97,7 +102,7 @@ final class DependencyGraph {
         }
     }
 
-    /** The acknowledged appends that are not in the longest list that was read: they came after it. */
+    /** Returns the acknowledged appends that are missing from the longest list read, and so must follow it. */
     private Map<Long, ListTxns.Txn> unread(String key, List<Long> order) {
         Set<Long> read = Set.copyOf(order);
         SortedMap<Long, ListTxns.Txn> unread =

@@ -12,8 +12,8 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * Strict serializability of list transactions: no cycle of write-write, write-read, read-write and real-time edges. The
- * anomalies have Adya's names; the weakest guarantee that is broken is told.
+ * A strict serializability check of list transactions: there must be no cycle of write-write, write-read, read-write
+ * and real-time edges. It reports the weakest violated guarantee, using Adya's names for anomalies.
  */
 public final class ListAppendChecker implements Checker {
     private static final Set<Kind> WW = EnumSet.of(Kind.WW);
@@ -34,7 +34,7 @@ public final class ListAppendChecker implements Checker {
         if (versions.reads().isEmpty()) {
             findings.undecided("no list was read");
         }
-        if (findings.isEmpty()) { // else the orders that edges are taken from are not to be trusted
+        if (findings.isEmpty()) { // otherwise the version orders behind the edges are unreliable
             reportCycles(txns, new CycleSearch(new DependencyGraph(txns, versions)), findings);
         }
         return findings.verdict(txns.all().size() + " transactions, "
@@ -68,7 +68,7 @@ public final class ListAppendChecker implements Checker {
         return !cycles.isEmpty();
     }
 
-    /** The cycle, one edge a line; a way through moments is told as one. */
+    /** Formats a cycle, one edge at a time. A path through time nodes is shown as one edge. */
     private static String told(List<Edge> cycle, ListTxns txns) {
         StringBuilder text = new StringBuilder();
         int count = txns.all().size();

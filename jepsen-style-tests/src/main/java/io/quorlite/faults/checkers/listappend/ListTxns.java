@@ -12,15 +12,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The list transactions of a history, and who appended what. Not changed once built. */
+/** The list transactions of a history, with the writer of each element. Immutable after construction. */
 final class ListTxns {
-    /** One transaction: of one that is ok, with what it read. */
+    /** One transaction. If it succeeded, its steps include the lists that it read. */
     record Txn(int number, Operation operation, List<ListStep> steps) {
         boolean isOk() {
             return operation.isOk();
         }
 
-        /** The elements it appended to {@code key}, in order. */
+        /** Returns the elements that this transaction appended to {@code key}, in order. */
         List<Long> appended(String key) {
             List<Long> appended = new ArrayList<>();
             for (ListStep step : steps) {
@@ -52,12 +52,12 @@ final class ListTxns {
         }
     }
 
-    /** Every transaction, failed ones too, by number. */
+    /** Returns all transactions by number, including failed ones. */
     List<Txn> all() {
         return all;
     }
 
-    /** By key and element: who appended it. */
+    /** Returns the transaction that appended each element, by key and element. */
     Map<String, SortedMap<Long, Txn>> writers() {
         return writers;
     }
@@ -67,7 +67,7 @@ final class ListTxns {
         return ofKey == null ? null : ofKey.get(element);
     }
 
-    /** Elements that two transactions appended: nothing can be told from them. */
+    /** Describes the elements that two transactions appended, which make the check inconclusive. */
     List<String> ambiguous() {
         return ambiguous;
     }

@@ -9,15 +9,17 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * In which order each list grew: the longest that was read, of which every other read must be a beginning. What can be seen
- * from single reads is checked on the way: elements from nowhere, of failed transactions (G1a), twice, from the middle of a
- * transaction (G1b), and reads that do not agree with the transaction's own steps. Not changed once built.
+ * The version order of each list: the longest value read, of which every other read must be a prefix. Immutable after
+ * construction.
+ *
+ * <p>Construction also reports the anomalies that a single read reveals: elements that no transaction appended, aborted
+ * reads (G1a), duplicates, intermediate reads (G1b), and reads that contradict the transaction's own steps.
  */
 final class VersionOrders {
     /**
-     * A read as it was before the transaction's own appends.
+     * A read of a list.
      *
-     * @param before what the list held without them
+     * @param before the list without the transaction's own appends
      */
     record Read(ListTxns.Txn txn, String key, List<Long> before) {}
 
@@ -36,7 +38,7 @@ final class VersionOrders {
         }
     }
 
-    /** By key: the longest list that was read. */
+    /** Returns the longest list that was read, by key. */
     SortedMap<String, List<Long>> orders() {
         return orders;
     }
@@ -45,7 +47,7 @@ final class VersionOrders {
         return reads;
     }
 
-    /** Goes through a transaction's steps, keeping what each list must hold by them. */
+    /** Replays a transaction's steps, and checks each read against the earlier steps. */
     private void follow(ListTxns.Txn txn) {
         SortedMap<String, List<Long>> known = new TreeMap<>();
         SortedMap<String, List<Long>> own = new TreeMap<>();

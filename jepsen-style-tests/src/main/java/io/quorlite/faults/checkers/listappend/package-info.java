@@ -1,6 +1,6 @@
 /**
- * Strict serializability of list transactions by search for cycles, in the manner of Elle (Kingsbury and Alvaro, 2020): as
- * lists are only appended to, what is read tells in which order the versions came.
+ * Strict serializability checking of list transactions by cycle search, as in Elle (Kingsbury and Alvaro, 2020). Lists
+ * are append-only, so reads reveal the version order.
  */
 @NullMarked
 package io.quorlite.faults.checkers.listappend;

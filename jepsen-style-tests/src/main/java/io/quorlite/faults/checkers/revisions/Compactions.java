@@ -6,7 +6,7 @@ import io.quorlite.faults.history.Operation;
 import io.quorlite.faults.history.StoreRequest;
 import java.util.List;
 
-/** Up to where the store was compacted at any time, as far as the history tells. Immutable. */
+/** Lower and upper bounds of the compacted revision at each line of a history. Immutable. */
 final class Compactions {
     private final List<Operation> compactions;
 
@@ -17,7 +17,7 @@ final class Compactions {
                 .toList();
     }
 
-    /** Compacted to at least here before {@code line}. */
+    /** Returns the highest revision whose compaction was acknowledged before {@code line}, or 0. */
     long surelyBefore(int line) {
         return compactions.stream()
                 .filter(operation -> operation.isOk() && operation.returnIndex() < line)
@@ -26,7 +26,7 @@ final class Compactions {
                 .orElse(0);
     }
 
-    /** Compacted to at most here by {@code line}. */
+    /** Returns the highest revision whose compaction may have taken effect before {@code line}, or 0. */
     long possiblyBy(int line) {
         return compactions.stream()
                 .filter(operation -> operation.callIndex() < line)
@@ -35,7 +35,10 @@ final class Compactions {
                 .orElse(0);
     }
 
-    /** Whether the refusal of an operation that names {@code revision} was due, or could have been. */
+    /**
+     * Returns whether the operation could legitimately fail because {@code revision} was compacted or in the future.
+     * Returns true for other failures.
+     */
     boolean mayRefuse(Operation operation, long revision, long seenBefore) {
         boolean compacting = operation.request() instanceof StoreRequest.Compact;
         if (operation.failedWith(Failure.Kind.COMPACTED)) {

@@ -8,7 +8,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** What must hold of the events of one revision, whoever wrote them. */
+/** The invariants of one revision's events, independent of the request that caused them. */
 final class EventRules {
     private EventRules() {}
 

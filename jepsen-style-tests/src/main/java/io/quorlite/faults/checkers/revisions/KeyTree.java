@@ -8,9 +8,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The key space at one revision: a sorted map that never changes, so that every revision's can be kept. Immutable.
+ * The key space at one revision, as a persistent sorted map, so that all revisions can be kept cheaply. Immutable.
  *
- * <p>A treap (Seidel and Aragon, 1996) whose priorities are hashes of the keys; a change copies the path to the key.
+ * <p>It is a treap (Seidel and Aragon, 1996) with key hashes as priorities. An update copies the path to the key.
  */
 final class KeyTree {
     static final KeyTree EMPTY = new KeyTree(null);
@@ -45,7 +45,7 @@ final class KeyTree {
         return new KeyTree(remove(root, key));
     }
 
-    /** What stands in {@code range}, in the order of keys. */
+    /** Returns the entries in {@code range}, in key order. */
     List<KeyValue> in(KeyRange range) {
         if (range.isSingle()) {
             KeyValue kv = get(range.key());
@@ -133,7 +133,7 @@ final class KeyTree {
             this.size = 1 + size(left) + size(right);
         }
 
-        /** Spreads neighbouring hashes, so that the tree stays shallow whatever the keys are. */
+        /** Mixes the bits of a hash, so that similar keys do not unbalance the tree. */
         private static int mixed(int hash) {
             int mixed = (hash ^ (hash >>> 16)) * 0x85ebca6b;
             mixed = (mixed ^ (mixed >>> 13)) * 0xc2b2ae35;

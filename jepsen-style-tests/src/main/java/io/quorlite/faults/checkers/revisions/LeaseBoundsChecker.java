@@ -10,16 +10,19 @@ import java.util.List;
 import java.util.SortedMap;
 
 /**
- * Leases end neither early nor late: not before TTL has passed since the last acknowledged renewal was sent, unless revoked;
- * and within TTL and a bound of the last renewal that may have arrived, where faults and elections begin the wait anew.
+ * A check that leases expire neither early nor late. Unless revoked, a lease must last for its TTL after the last
+ * acknowledged renewal was sent. It must expire within its TTL plus a tolerance after the last renewal that may have
+ * arrived. Faults and elections restart that deadline.
  */
 public final class LeaseBoundsChecker implements Checker {
     private final long boundNanos;
     private final boolean endsExpected;
 
     /**
-     * @param boundNanos how late a lease may end, over its TTL
-     * @param endsExpected whether a history in which no lease ended decides nothing
+     * Creates a checker.
+     *
+     * @param boundNanos how long a lease may outlive its TTL
+     * @param endsExpected whether a history in which no lease ended is inconclusive
      */
     public LeaseBoundsChecker(long boundNanos, boolean endsExpected) {
         this.boundNanos = boundNanos;
@@ -35,7 +38,7 @@ public final class LeaseBoundsChecker implements Checker {
     public Verdict check(History history) {
         Findings findings = new Findings(name());
         Replay replay =
-                new Replay(history, new Findings("revisions")); // whose findings are for another checker to tell
+                new Replay(history, new Findings("revisions")); // RevisionReplayChecker reports these findings
         SortedMap<Long, LeaseLife> lives = LeaseLife.in(history);
         checkEnds(history, replay, lives, findings);
         LeaseDeadline deadline = new LeaseDeadline(history, boundNanos);
@@ -87,11 +90,11 @@ public final class LeaseBoundsChecker implements Checker {
         }
     }
 
-    /** At the deadline, what had been seen by then must not hold keys of the lease. */
+    /** Checks that the latest revision observed by the lease's deadline has no keys attached to the lease. */
     private static void checkKeysGone(
             History history, Replay replay, LeaseLife life, long dueNanos, Findings findings) {
         if (dueNanos >= history.endNanos()) {
-            return; // not due within the run
+            return; // the deadline is after the end of the run
         }
         long revision = Math.min(
                 replay.time().seenBefore(lineAt(history.lines(), dueNanos)),
@@ -106,7 +109,7 @@ public final class LeaseBoundsChecker implements Checker {
         }
     }
 
-    /** The first line later than {@code nanos}. */
+    /** Returns the index of the first line later than {@code nanos}. */
     private static int lineAt(List<HistoryLine> lines, long nanos) {
         int low = 0;
         int high = lines.size();

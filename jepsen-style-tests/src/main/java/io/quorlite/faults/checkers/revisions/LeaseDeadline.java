@@ -9,12 +9,15 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Until when a lease must have ended, given what disturbed the run. Immutable. */
+/** The latest time by which a lease must expire, allowing for the run's faults and elections. Immutable. */
 final class LeaseDeadline {
-    /** How long before an election was noticed there may have been no leader to count, unless the one before was killed earlier. */
+    /**
+     * The assumed leaderless time before an election is observed. It is longer if the previous leader was killed
+     * earlier.
+     */
     private static final long LEADERLESS_NANOS_MAX = 10_000_000_000L;
 
-    /** A time in which a lease that is not yet due may be given a new life; {@code toNanos} is the last chance. */
+    /** An interval in which the TTL of an unexpired lease may restart, at the latest at {@code toNanos}. */
     private record Extension(long fromNanos, long toNanos) {}
 
     private final List<Extension> disturbances = new ArrayList<>();
@@ -24,7 +27,8 @@ final class LeaseDeadline {
         this.boundNanos = boundNanos;
         SortedMap<String, Long> active = new TreeMap<>();
         String leader = "";
-        long killedNanos = Long.MAX_VALUE; // the leader; nobody counts until the next is there, whenever the nodes are
+        // when the leader was killed; no lease expires until the next election, even if the nodes restart earlier
+        long killedNanos = Long.MAX_VALUE;
         for (HistoryLine line : history.lines()) {
             if (line instanceof HistoryLine.Leader elected) {
                 disturbances.add(
@@ -52,7 +56,10 @@ final class LeaseDeadline {
                 && List.of(fault.target().split(",", -1)).contains(node);
     }
 
-    /** When the lease must have ended, its keys included; Long.MAX_VALUE where that cannot be told. */
+    /**
+     * Returns the time by which the lease and its keys must be gone, or {@code Long.MAX_VALUE} if there is no such
+     * bound.
+     */
     long dueNanos(LeaseLife life) {
         List<Extension> extensions = new ArrayList<>(disturbances);
         for (Operation renewal : life.renewals()) {

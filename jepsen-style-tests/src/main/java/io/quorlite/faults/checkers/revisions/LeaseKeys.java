@@ -4,11 +4,11 @@ import io.quorlite.faults.history.KeyRange;
 import io.quorlite.faults.history.KeyValue;
 import java.util.List;
 
-/** Which keys hang on a lease. */
+/** Finds the keys attached to a lease. */
 final class LeaseKeys {
     private LeaseKeys() {}
 
-    /** The keys attached to {@code lease}, in their order. */
+    /** Returns the keys attached to {@code lease}, in key order. */
     static List<String> attached(KeyTree state, long lease) {
         return state.in(KeyRange.ALL).stream()
                 .filter(kv -> kv.lease() == lease)

@@ -10,7 +10,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** All calls on one lease, in the order they were made. Not changed once read. */
+/** All calls on one lease, in invocation order. Immutable after construction. */
 final class LeaseLife {
     private static final long NANOS_PER_SECOND = 1_000_000_000;
 
@@ -24,7 +24,7 @@ final class LeaseLife {
         this.id = id;
     }
 
-    /** Every lease that was granted, or may have been, by its id. */
+    /** Returns every lease that was or may have been granted, by id. */
     static SortedMap<Long, LeaseLife> in(History history) {
         SortedMap<Long, LeaseLife> lives = new TreeMap<>();
         history.storeOperations().filter(operation -> !operation.isFail()).forEach(operation -> {
@@ -49,7 +49,7 @@ final class LeaseLife {
                 }
             }
         });
-        lives.remove(0L); // an unknown grant that let the store choose: nobody can have used it
+        lives.remove(0L); // a grant of unknown outcome with a server-chosen id: no client can have used the lease
         return lives;
     }
 
@@ -61,24 +61,24 @@ final class LeaseLife {
         return ttlNanos;
     }
 
-    /** Grants and renewals that succeeded, or may have. */
+    /** Returns the grants and renewals that succeeded or may have succeeded. */
     List<Operation> renewals() {
         return renewals;
     }
 
-    /** Answers that tell whether the lease is there. */
+    /** Returns the calls whose responses show whether the lease exists. */
     List<Operation> sightings() {
         return sightings;
     }
 
-    /** Whether the lease may have been revoked before {@code line}. */
+    /** Returns whether the lease may have been revoked before {@code line}. */
     boolean mayBeRevokedBefore(int line) {
         return revocations.stream().anyMatch(operation -> operation.callIndex() < line);
     }
 
     /**
-     * Until when the lease lives at least, by what was acknowledged of calls made before {@code line}: TTL from when the
-     * last of them was sent. The store cannot have counted from an earlier time.
+     * Returns the earliest legal expiry: the TTL after the send time of the last grant or acknowledged renewal invoked
+     * before {@code line}. The store cannot have started the TTL earlier.
      */
     long livesUntilNanos(int line) {
         return renewals.stream()
@@ -89,7 +89,7 @@ final class LeaseLife {
                 .orElse(0);
     }
 
-    /** The seconds that a lease's answer tells; 0 where there is none. */
+    /** Returns the TTL in the operation's response, in seconds, or 0 if there is no lease response. */
     static long seconds(Operation operation) {
         Response response = operation.response();
         return response instanceof Response.LeaseResult lease ? lease.ttlSeconds() : 0;

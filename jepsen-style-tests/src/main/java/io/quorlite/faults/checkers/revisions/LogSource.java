@@ -11,17 +11,17 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * One watch on everything, as a source of what happened at each revision. Immutable. A dump of a node's log may be recorded
- * as such a watch, too.
+ * The events of each revision, as reported by one watch on all keys. A dump of a node's log may also be recorded as
+ * such a watch. Immutable.
  *
- * @param from the first revision it was to tell
- * @param to the last revision up to which it has told everything
+ * @param from the watch's first revision
+ * @param to the last revision that the watch has reported completely
  */
 record LogSource(Watch watch, long from, long to, NavigableMap<Long, Shown> revisions) {
     /**
-     * A revision's events, without versions before.
+     * A revision's events, without previous values.
      *
-     * @param index the line of the history that told the first of them
+     * @param index the history line that reported the first event
      */
     record Shown(int index, List<KeyEvent> events) {
         Shown plus(List<KeyEvent> more) {
@@ -58,7 +58,7 @@ record LogSource(Watch watch, long from, long to, NavigableMap<Long, Shown> revi
             }
             unfinished = message.is(Kind.EVENTS) ? message.heard().fragment() : unfinished;
         }
-        if (unfinished) { // cut off within a revision: that one it cannot speak for
+        if (unfinished) { // the watch ended between fragments, so its last revision is incomplete
             to = revisions.lastKey() - 1;
             revisions.remove(revisions.lastKey());
         }

@@ -15,19 +15,19 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who wrote each revision: exactly one of an acknowledged call, a call whose outcome is unknown, and the end of a lease.
- * Not thread-safe.
+ * The attribution of each revision to exactly one writer: an acknowledged call, a call of unknown outcome, or a lease's
+ * end. Not thread-safe.
  *
- * <p>Acknowledged calls name their revision. What remains is matched with unknown calls that could have written it, each at
- * most once, by augmenting paths (Kuhn's algorithm); values are unique as a rule, so the paths are short.
+ * <p>Acknowledged calls report their revision. The remaining revisions are matched to unknown calls, each used at most
+ * once, by augmenting paths (Kuhn's algorithm). Values are usually unique, so the paths are short.
  */
 final class Owners {
     private final RevisionLog log;
     private final RealTime time;
     private final NavigableMap<Long, Operation> acknowledged = new TreeMap<>();
-    /** By the line of an unknown call: the revision it wrote. */
+    /** The revision assigned to each call of unknown outcome, by the call's history line. */
     private final SortedMap<Integer, Long> guessedBy = new TreeMap<>();
-    /** By revision: the lease whose end wrote it. */
+    /** The id of the lease whose end wrote a revision, by revision. */
     private final NavigableMap<Long, Long> leaseEnds = new TreeMap<>();
 
     Owners(RevisionLog log, RealTime time) {
@@ -35,17 +35,19 @@ final class Owners {
         this.time = time;
     }
 
-    /** The acknowledged call that names {@code revision} as its own so far, which {@code operation} now does too. */
+    /**
+     * Attributes {@code revision} to an acknowledged call. Returns the call that already claimed the revision, or null.
+     */
     @Nullable Operation claim(long revision, Operation operation) {
         return acknowledged.putIfAbsent(revision, operation);
     }
 
-    /** Revisions that the end of a lease wrote, and no call could have, with the lease's id. */
+    /** Returns the lease id for each revision that a lease's end wrote and that no call accounts for. */
     NavigableMap<Long, Long> leaseEnds() {
         return leaseEnds;
     }
 
-    /** Finds an owner for each revision that no acknowledged call has claimed. */
+    /** Finds a writer for each revision that no acknowledged call has claimed. */
     void assignRest(List<Operation> operations, Findings findings) {
         List<Operation> unknown = operations.stream()
                 .filter(Operation::isInfo)
@@ -63,7 +65,7 @@ final class Owners {
                 findings.add(withoutOwner(revision, operations));
             }
         }
-        // Last, as these need no call: one that another revision needs must not be used up on them.
+        // Match these last: a lease's end explains them, so they must not use up a call that another revision needs.
         maybeLeaseEnds.forEach((revision, lease) -> {
             if (!assign(revision, unknown, new TreeSet<>())) {
                 leaseEnds.put(revision, lease);
@@ -97,7 +99,7 @@ final class Owners {
                 (StoreRequest) operation.request(), events.get(0).key());
     }
 
-    /** Whether the request, had it come next, would have changed just what the revision did. */
+    /** Returns whether the request, applied to the preceding revision, produces exactly this revision's events. */
     private boolean wouldWrite(Operation operation, long revision) {
         StoreRequest request = (StoreRequest) operation.request();
         return Requests.namedRevision(request) < revision
@@ -105,7 +107,7 @@ final class Owners {
                         .equals(log.events(revision));
     }
 
-    /** The lease whose keys, all of them, are what the revision deletes; 0 for none. */
+    /** Returns the lease whose keys are exactly those that the revision deletes, or 0 if there is none. */
     private long leaseEndedAt(long revision) {
         List<KeyEvent> events = log.events(revision);
         KeyTree before = log.state(revision - 1);

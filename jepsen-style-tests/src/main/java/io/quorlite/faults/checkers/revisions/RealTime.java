@@ -10,11 +10,11 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * Which revisions were known to exist at which line of the history: from answers' headers and from watches. One sweep.
+ * The highest revision observed at each line of a history, from response headers and watches. Built in one pass.
  * Immutable.
  */
 final class RealTime {
-    /** By line: the highest revision that anyone had seen by then; entries only where it grows. */
+    /** The highest revision that any client had observed, by line. Has entries only for lines that increase it. */
     private final NavigableMap<Integer, Long> seenBy = new TreeMap<>();
 
     RealTime(History history) {
@@ -24,13 +24,15 @@ final class RealTime {
         }
     }
 
-    /** The highest revision seen before {@code line}. */
+    /** Returns the highest revision observed before {@code line}. */
     long seenBefore(int line) {
         Map.Entry<Integer, Long> entry = seenBy.lowerEntry(line);
         return entry == null ? 0 : entry.getValue();
     }
 
-    /** The highest revision that was over before {@code operation} began: a linearizable one must know it. */
+    /**
+     * Returns the highest revision observed before {@code operation} began. A linearizable operation must reflect it.
+     */
     long floor(Operation operation) {
         return seenBefore(operation.callIndex());
     }

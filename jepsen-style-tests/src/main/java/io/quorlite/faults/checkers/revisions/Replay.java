@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.NavigableMap;
 
 /**
- * The replay of a history's log, with every call held against it. Built once from a history, then immutable; what does not
- * agree has gone to the findings.
+ * A replay of a history's revisions, against which every call is checked. The constructor reports mismatches as
+ * findings. Immutable afterwards.
  */
 final class Replay {
     private final Findings findings;
@@ -43,7 +43,7 @@ final class Replay {
         return compactions;
     }
 
-    /** Revisions that only the end of a lease can have written, with the lease's id. */
+    /** Returns the lease id for each revision that only a lease's end can have written. */
     NavigableMap<Long, Long> leaseEnds() {
         return owners.leaseEnds();
     }
@@ -110,11 +110,11 @@ final class Replay {
         }
     }
 
-    /** Either the call wrote the revision it names, or it read the key space as that revision left it. */
+    /** Checks that the call either wrote the revision in its response, or read the key space at that revision. */
     private void checkEffect(Operation operation, StoreRequest request, long revision) {
         long named = Requests.namedRevision(request);
         if (named > revision) {
-            return; // said already
+            return; // already reported
         }
         if (revision > RevisionLog.FIRST && named < revision) {
             RequestModel.Effect wrote = RequestModel.apply(request, revision - 1, log::state);

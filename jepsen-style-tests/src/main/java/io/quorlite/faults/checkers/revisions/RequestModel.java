@@ -10,15 +10,15 @@ import java.util.List;
 import java.util.function.LongFunction;
 
 /**
- * What etcd's interface says a request does to a key space and answers. Written from the interface's description, and apart
- * from the store's own code on purpose. Used for one request; not thread-safe.
+ * A reference model of etcd's key-value requests. It follows the API documentation and deliberately shares no code with
+ * the store. Each instance handles one request; not thread-safe.
  */
 final class RequestModel {
     /**
-     * What a request did.
+     * The result of a request.
      *
-     * @param events what it changed, in order; empty where it wrote nothing
-     * @param response its answer, whose revision is the new one if it wrote, else the one before
+     * @param events the changes in order; empty if the request wrote nothing
+     * @param response the response, with the new revision after a write and the previous revision otherwise
      */
     record Effect(List<KeyEvent> events, Response response) {}
 
@@ -34,9 +34,9 @@ final class RequestModel {
     }
 
     /**
-     * The effect of {@code request} on the key space as {@code revisionBefore} left it.
+     * Returns the effect of {@code request} on the key space at {@code revisionBefore}.
      *
-     * @param states the key space at each revision up to that one
+     * @param states the key space at each revision up to {@code revisionBefore}
      */
     static Effect apply(StoreRequest request, long revisionBefore, LongFunction<KeyTree> states) {
         RequestModel model = new RequestModel(revisionBefore, states);
@@ -44,7 +44,7 @@ final class RequestModel {
         return new Effect(List.copyOf(model.events), withRevision(response, model.currentRevision()));
     }
 
-    /** Whether the request is one of those this class knows: of keys, not of leases or maintenance. */
+    /** Returns whether the model supports the request: key-value requests, but not lease or maintenance requests. */
     static boolean knows(StoreRequest request) {
         return request instanceof StoreRequest.Put
                 || request instanceof StoreRequest.Range
@@ -52,7 +52,9 @@ final class RequestModel {
                 || request instanceof StoreRequest.Txn;
     }
 
-    /** The branch a transaction takes, and its nested ones take: all are chosen before anything is written. */
+    /**
+     * The branches that a transaction and its nested transactions take. All comparisons are evaluated before any write.
+     */
     private record Choice(boolean succeeded, List<StoreRequest> branch, List<Choice> nested) {
         static final Choice NONE = new Choice(false, List.of(), List.of());
     }
@@ -66,7 +68,10 @@ final class RequestModel {
         return new Choice(succeeded, branch, branch.stream().map(this::chosen).toList());
     }
 
-    /** A comparison holds for every key of its range; where there is none, for a key that is all zeros, values never. */
+    /**
+     * Returns whether the comparison holds for every key in its range. For an empty range, numbers compare as zero and
+     * a value comparison fails.
+     */
     private boolean holds(Compare compare) {
         List<KeyValue> kvs = state.in(compare.range());
         if (kvs.isEmpty()) {

@@ -3,11 +3,14 @@ package io.quorlite.faults.checkers.revisions;
 import io.quorlite.faults.history.StoreRequest;
 import java.util.stream.Stream;
 
-/** What can be said of a request without knowing its answer. */
+/** Properties of a request that do not depend on its response. */
 final class Requests {
     private Requests() {}
 
-    /** Whether the answer must know of everything that was over before the call: not so where a node answers alone. */
+    /**
+     * Returns whether the response must reflect every operation that completed before the call. False for requests that
+     * a node serves locally.
+     */
     static boolean isLinearizable(StoreRequest request) {
         if (request instanceof StoreRequest.Range range) {
             return !range.serializable();
@@ -19,7 +22,7 @@ final class Requests {
                 || request instanceof StoreRequest.HashKv);
     }
 
-    /** Whether the request may write {@code key}. */
+    /** Returns whether the request may write {@code key}. */
     static boolean mayWrite(StoreRequest request, String key) {
         if (request instanceof StoreRequest.Put put) {
             return put.key().equals(key);
@@ -31,7 +34,7 @@ final class Requests {
         return false;
     }
 
-    /** The highest revision that the request reads at by name; 0 for none. */
+    /** Returns the highest explicit revision at which the request reads, or 0 if there is none. */
     static long namedRevision(StoreRequest request) {
         if (request instanceof StoreRequest.Range range) {
             return range.revision();

@@ -59,9 +59,9 @@ public final class RestoreChecker implements Checker {
         private final Findings findings;
         private final RealTime time;
         private final Compactions compactions;
-        /** By the first revision of the epoch. */
+        /** The restores, by the first revision of their epoch. */
         private final NavigableMap<Long, Operation> restores = new TreeMap<>();
-        /** By the first revision of the epoch. */
+        /** The imports, by the first revision of their epoch. */
         private final Map<Long, Operation> imports = new HashMap<>();
 
         private final Map<String, Operation> puts = new HashMap<>();
@@ -162,7 +162,11 @@ public final class RestoreChecker implements Checker {
                     && (put.isInfo() || (put.isOk() && put.answer().revision() == kv.modRevision()));
         }
 
-        /** @param current whether the read must see everything that completed before it */
+        /**
+         * Checks the number of restored or imported keys in a read.
+         *
+         * @param current whether the read must see everything that completed before it
+         */
         private void checkData(Operation read, long at, List<KeyValue> kvs, boolean current) {
             Operation restore = restores.get(epochOf(at));
             if (restore == null) {

@@ -9,18 +9,18 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * What happened at every revision, and the key space after it: the one history that watches on everything told together.
- * Known from the empty store, revision 1, up to {@link #knownTo}. Immutable.
+ * The events of every revision and the resulting key spaces, merged from the watches on all keys. Covers revision 1,
+ * the empty store, up to {@link #knownTo}. Immutable.
  */
 final class RevisionLog {
-    /** The revision of an empty store: nothing was written at it. */
+    /** The revision of an empty store, which has no events. */
     static final long FIRST = 1;
 
-    /** By revision - FIRST: the events, without versions before. */
+    /** The events without previous values, indexed by {@code revision - FIRST}. */
     private final List<List<KeyEvent>> events;
-    /** By revision - FIRST: the key space after it. */
+    /** The key space at each revision, indexed by {@code revision - FIRST}. */
     private final List<KeyTree> states;
-    /** By revision - FIRST: the line of the history that first showed the events. */
+    /** The history line that first reported each revision, indexed by {@code revision - FIRST}. */
     private final List<Integer> shown;
 
     private RevisionLog(List<List<KeyEvent>> events, List<KeyTree> states, List<Integer> shown) {
@@ -29,7 +29,7 @@ final class RevisionLog {
         this.shown = shown;
     }
 
-    /** Merges what the watches on everything told; where they contradict each other, or themselves, is a finding. */
+    /** Merges the events of the watches on all keys, and reports any inconsistency as a finding. */
     static RevisionLog of(History history, Findings findings) {
         List<LogSource> sources = LogSource.in(history);
         NavigableMap<Long, LogSource.Shown> merged = merged(sources, findings);
@@ -37,7 +37,8 @@ final class RevisionLog {
         List<KeyTree> states = new ArrayList<>(List.of(KeyTree.EMPTY));
         List<Integer> shown = new ArrayList<>(List.of(0));
         long known = sources.stream()
-                .filter(source -> source.to() >= source.from()) // one from the future that told nothing knows nothing
+                // a watch on a future revision that received nothing covers no revision
+                .filter(source -> source.to() >= source.from())
                 .mapToLong(LogSource::to)
                 .max()
                 .orElse(FIRST);
@@ -45,7 +46,7 @@ final class RevisionLog {
             LogSource.Shown at = merged.get(revision);
             if (at == null) {
                 reportMissing(revision, sources, findings);
-                break; // nothing after it can be replayed
+                break; // later revisions cannot be replayed
             }
             KeyTree before = states.get(states.size() - 1);
             EventRules.check(revision, at.events(), before, findings);
@@ -72,7 +73,7 @@ final class RevisionLog {
         return states.get(Math.toIntExact(revision - FIRST));
     }
 
-    /** The line that first showed the revision's events to anyone. */
+    /** Returns the history line at which a watch first received the revision's events. */
     int shownAt(long revision) {
         return shown.get(Math.toIntExact(revision - FIRST));
     }

@@ -6,12 +6,17 @@ import io.quorlite.faults.checkers.Verdict;
 import io.quorlite.faults.history.History;
 
 /**
- * Holds every call against the store's own revisions: they are dense and each has one writer; an acknowledged write is there
- * with just its effect; what failed is not; what is unknown is there once or not at all; reads equal the replayed key space
- * at their revision; and no revision is seen before it can be or missed after it must be. Near linear in the history.
+ * A check of every call against the store's revisions, in nearly linear time. It verifies that:
  *
- * <p>It needs a watch on everything from revision 1, with the store empty when it begins, that lives on until the last
- * revision has been told.
+ * <ul>
+ *   <li>revisions are consecutive, and each has one writer;
+ *   <li>an acknowledged write appears with exactly its effect, a failed write never, and a write of unknown outcome at
+ *       most once;
+ *   <li>reads match the replayed key space at their revision;
+ *   <li>revisions respect real-time order.
+ * </ul>
+ *
+ * <p>The store must start empty, and a watch on all keys must cover every revision from 1 to the last.
  */
 public final class RevisionReplayChecker implements Checker {
     @Override

@@ -11,13 +11,13 @@ import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** The rules for one watch. Used once; not thread-safe. */
+/** The checks of one watch. Single use; not thread-safe. */
 final class WatchRules {
     private final Watch watch;
     private final RevisionLog log;
     private final Compactions compactions;
     private final Findings findings;
-    /** The first revision the watch is to tell; 0 while it is not known. */
+    /** The watch's start revision, or 0 if it is unknown. */
     private final long first;
 
     WatchRules(Watch watch, RevisionLog log, Compactions compactions, Findings findings) {
@@ -28,7 +28,12 @@ final class WatchRules {
         this.first = firstRevision(watch);
     }
 
-    /** @param completeTo up to which revision the watch must have told everything; 0 where only what it told counts */
+    /**
+     * Checks all rules.
+     *
+     * @param completeTo the revision up to which the watch must have delivered all events; 0 to check only up to the
+     *     last revision that it reported
+     */
     void check(long completeTo) {
         checkProtocol();
         checkFilter();
@@ -145,7 +150,10 @@ final class WatchRules {
         }
     }
 
-    /** Reliable and resumable: just the wanted events of the log, from the first revision to the last that was told. */
+    /**
+     * Checks the reliable and resumable guarantees: the watch delivered exactly the log's matching events, from its
+     * start revision to its last reported revision.
+     */
     private void checkReliable(long completeTo) {
         long last = Math.max(completeTo, lastTold());
         if (first == 0 || last < first) {

@@ -8,9 +8,9 @@ import io.quorlite.faults.history.HistoryLine;
 import io.quorlite.faults.history.Watch;
 
 /**
- * Holds every watch against the replayed log by the nine guarantees of etcd's watches, as its robustness tests name them:
- * filter, ordered, unique, atomic, bookmarkable, reliable, resumable, isCreate, prevKv; and a tenth, protocol, on the order
- * of messages. Watches that are open when the run has settled must have told of everything before.
+ * A check of every watch against the replayed log. It verifies the nine watch guarantees of etcd's robustness tests:
+ * filter, ordered, unique, atomic, bookmarkable, reliable, resumable, isCreate and prevKv. A tenth rule, protocol,
+ * covers the order of messages. Watches that are open when the run has settled must have delivered all earlier events.
  */
 public final class WatchRulesChecker implements Checker {
     @Override
@@ -22,7 +22,7 @@ public final class WatchRulesChecker implements Checker {
     public Verdict check(History history) {
         Findings findings = new Findings(name());
         Replay replay =
-                new Replay(history, new Findings("revisions")); // whose findings are for another checker to tell
+                new Replay(history, new Findings("revisions")); // RevisionReplayChecker reports these findings
         long completeTo = Math.min(replay.log().knownTo(), settledRevision(history, replay.time()));
         for (Watch watch : history.watches()) {
             new WatchRules(watch, replay.log(), replay.compactions(), findings).check(watch.isOpen() ? completeTo : 0);
@@ -35,8 +35,8 @@ public final class WatchRulesChecker implements Checker {
     }
 
     /**
-     * The last revision seen before the final reads of a run that settled; 0 where it never did. Not what was seen later: a lease may
-     * still end then, when nobody waits any more for every watch to tell of it.
+     * Returns the last revision observed before the final reads, or 0 if the run never settled. Later revisions are
+     * excluded: a lease may still expire after the run has stopped waiting for the watches.
      */
     private static long settledRevision(History history, RealTime time) {
         int settled = phaseBefore(history, history.lines().size(), HistoryLine.Phase.SETTLED);
@@ -47,7 +47,7 @@ public final class WatchRulesChecker implements Checker {
         return time.seenBefore(reads < 0 ? settled : reads);
     }
 
-    /** The index of the last line before {@code end} that begins the phase; -1 for none. */
+    /** Returns the index of the last line before {@code end} that starts the named phase, or -1. */
     private static int phaseBefore(History history, int end, String name) {
         int index = end - 1;
         while (index >= 0

@@ -1,6 +1,6 @@
 /**
- * Checkers that take the order of writes from the store's own revisions: the events that watches told, merged and replayed,
- * are the one history that every answer, watch and lease must agree with.
+ * Checkers that take the order of writes from the store's revisions. Watch events are merged and replayed into one log,
+ * which every response, watch and lease must match.
  */
 @NullMarked
 package io.quorlite.faults.checkers.revisions;

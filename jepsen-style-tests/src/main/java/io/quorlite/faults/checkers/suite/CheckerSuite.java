@@ -26,20 +26,21 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * The checkers that fit a workload: those of revisions, watches, leases and hashes for every one, and its own. Thread-safe.
- * A checker that fails itself has decided nothing: its verdict is UNKNOWN.
+ * The checkers for a workload: the common checks of revisions, watches, leases and hashes, plus workload-specific ones.
+ * A checker that throws gets the verdict UNKNOWN. Thread-safe.
  */
 public final class CheckerSuite {
     /** The keys that the register workload uses. */
     public static final KeyRange REGISTERS = KeyRange.prefix("register/");
 
     /**
-     * What the checkers must know of the run.
+     * The run's parameters that the checkers need.
      *
-     * @param nodes how many members there are at its end
-     * @param accounts the accounts of the bank, and {@code bankTotal} what is on them together
-     * @param leaseBoundNanos how late a lease may end, over its TTL
-     * @param searchNanosMax how long the search for a linearization may take
+     * @param nodes the number of members at the end of the run
+     * @param accounts the bank's accounts
+     * @param bankTotal the sum of their balances
+     * @param leaseBoundNanos how long a lease may outlive its TTL
+     * @param searchNanosMax the timeout of the linearizability search
      */
     public record Settings(int nodes, Set<String> accounts, long bankTotal, long leaseBoundNanos, long searchNanosMax) {
         public Settings {
@@ -73,7 +74,7 @@ public final class CheckerSuite {
             case APPEND, SQL_APPEND -> checkers.add(new ListAppendChecker());
             case BANK, SQL_BANK -> checkers.add(new BankChecker(settings.accounts(), settings.bankTotal()));
             case LOCK -> checkers.add(new MutualExclusionChecker());
-            case KUBERNETES, WATCH, LEASE, RESTORE -> {} // the replay decides on these
+            case KUBERNETES, WATCH, LEASE, RESTORE -> {} // the common checkers cover these
         }
         if (workload.isSql()) {
             checkers.add(new LastReadsChecker(settings.nodes()));
@@ -94,10 +95,10 @@ public final class CheckerSuite {
     }
 
     /**
-     * The same, and what the nodes' logs tell.
+     * Checks the history and scans the nodes' logs.
      *
-     * @param logs the folder they are in
-     * @param expected what log lines may say because of the run's faults
+     * @param logs the folder that contains the logs
+     * @param expected patterns of log lines that the run's faults explain
      */
     public List<Verdict> check(History history, Path logs, List<Pattern> expected) {
         List<Verdict> verdicts = new ArrayList<>(check(history));
@@ -109,7 +110,7 @@ public final class CheckerSuite {
         return verdicts;
     }
 
-    /** Whether all of them pass. */
+    /** Returns whether there is at least one verdict and all verdicts pass. */
     public static boolean passed(List<Verdict> verdicts) {
         return !verdicts.isEmpty() && verdicts.stream().allMatch(Verdict::isValid);
     }

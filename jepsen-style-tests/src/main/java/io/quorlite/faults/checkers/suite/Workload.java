@@ -2,43 +2,46 @@ package io.quorlite.faults.checkers.suite;
 
 import java.util.Locale;
 
-/** What the processes of a run do. */
+/** The kinds of client load that a run can generate. */
 public enum Workload {
     /** Reads, writes and compare-and-sets by value of single keys under {@link CheckerSuite#REGISTERS}. */
     REGISTER,
-    /** Unique elements added to sets, which are read whole. */
+    /** Additions of unique elements to sets, and reads of whole sets. */
     SET,
     /** Transactions over lists. */
     APPEND,
     /** Transfers between accounts. */
     BANK,
-    /** Optimistic updates by modification revision, and lists in pages at one revision. */
+    /** Optimistic updates by modification revision, and paginated lists at one revision. */
     KUBERNETES,
-    /** Watches from the past, now and the future, with compactions under way. */
+    /** Watches from past, current and future revisions, during compactions. */
     WATCH,
-    /** Leases granted, renewed, revoked and left to end. */
+    /** Leases that are granted, renewed, revoked or left to expire. */
     LEASE,
-    /** Locks that hang on leases. */
+    /** Locks that are attached to leases. */
     LOCK,
-    /** As {@link #REGISTER}, while members go and come. */
+    /** The {@link #REGISTER} workload during membership changes. */
     MEMBERSHIP,
-    /** As {@link #APPEND}, in an SQL database. */
+    /** The {@link #APPEND} workload in an SQL database. */
     SQL_APPEND,
-    /** As {@link #BANK}, in an SQL database. */
+    /** The {@link #BANK} workload in an SQL database. */
     SQL_BANK,
-    /** As {@link #REGISTER}, in an SQL database. */
+    /** The {@link #REGISTER} workload in an SQL database. */
     SQL_REGISTER,
     /** Writes and reads while an operator restores backups and imports keys. */
     RESTORE,
-    /** As {@link #REGISTER}, on small heaps, beside transactions with huge results and hostile SQL. */
+    /**
+     * The {@link #REGISTER} workload on small heaps, concurrent with transactions that have huge results and with
+     * hostile SQL.
+     */
     HOSTILE;
 
-    /** Whether it is the SQL databases that are tried, and the keys beside them. */
+    /** Returns whether this is one of the workloads that keep their data in an SQL database. */
     public boolean isSql() {
         return this == SQL_APPEND || this == SQL_BANK || this == SQL_REGISTER;
     }
 
-    /** The workload's name on a command line. */
+    /** Returns the workload's name on the command line. */
     public String argument() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }

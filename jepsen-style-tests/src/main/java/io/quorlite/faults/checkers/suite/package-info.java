@@ -1,4 +1,4 @@
-/** Which checkers decide on which workload. */
+/** The selection of checkers for each workload. */
 @NullMarked
 package io.quorlite.faults.checkers.suite;
 

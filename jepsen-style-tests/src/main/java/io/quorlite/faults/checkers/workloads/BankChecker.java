@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** Money is moved, never made: every read of the bank finds all accounts, and the total it began with. */
+/** A check that transfers conserve money: every read returns all accounts, and their initial total. */
 public final class BankChecker implements Checker {
     private final SortedSet<String> accounts;
     private final long total;

@@ -8,7 +8,7 @@ import io.quorlite.faults.history.HistoryLine;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** No two members say that they lead in the same term: somebody would have voted twice. */
+/** A check that no two members claim leadership in the same term, which would require a double vote. */
 public final class ElectionsChecker implements Checker {
     @Override
     public String name() {

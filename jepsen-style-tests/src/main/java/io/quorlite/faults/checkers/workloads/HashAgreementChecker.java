@@ -12,11 +12,11 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Members that hash the same revisions get the same hash, at every time in the run; and at one revision at least, all of them
- * were asked.
+ * A check that members return equal hashes for equal revision ranges. It is inconclusive unless all members were hashed
+ * at a common revision.
  */
 public final class HashAgreementChecker implements Checker {
-    /** What was hashed: the versions left by a compaction, up to a revision. */
+    /** The range that a hash covers: the versions that remain after a compaction, up to a revision. */
     private record Hashed(long revision, long compactRevision) implements Comparable<Hashed> {
         @Override
         public int compareTo(Hashed other) {
@@ -27,7 +27,11 @@ public final class HashAgreementChecker implements Checker {
 
     private final int nodes;
 
-    /** @param nodes how many members there are at the end of the run */
+    /**
+     * Creates a checker.
+     *
+     * @param nodes the number of members at the end of the run
+     */
     public HashAgreementChecker(int nodes) {
         this.nodes = nodes;
     }

@@ -7,11 +7,15 @@ import io.quorlite.faults.history.History;
 import io.quorlite.faults.history.HistoryLine;
 import io.quorlite.faults.history.WorkloadRequest;
 
-/** When all was over, every member was asked for the workload's data and answered: what was lost anywhere has been looked for. */
+/** A check that every member served a final read of the workload's data, so that a loss on any member is detectable. */
 public final class LastReadsChecker implements Checker {
     private final int nodes;
 
-    /** @param nodes how many members there are at the end of the run */
+    /**
+     * Creates a checker.
+     *
+     * @param nodes the number of members at the end of the run
+     */
     public LastReadsChecker(int nodes) {
         this.nodes = nodes;
     }

@@ -13,8 +13,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Looks through what the nodes left behind for what must never happen: crashes of the JVM, exhausted memory, failed
- * assertions, and exceptions that went through our own code and that no fault of the run explains.
+ * A scan of the nodes' logs and files for JVM crashes, out-of-memory errors, failed assertions, and stack traces
+ * through Quorlite's code that no injected fault explains.
  */
 public final class LogScan {
     public static final String NAME = "logs";
@@ -29,15 +29,20 @@ public final class LogScan {
 
     private final List<Pattern> expected;
 
-    /** @param expected what a log line may say because of the run's faults: an injected I/O error, say */
+    /**
+     * Creates a scan.
+     *
+     * @param expected patterns of log lines that the run's faults explain, such as an injected I/O error
+     */
     public LogScan(List<Pattern> expected) {
         this.expected = List.copyOf(expected);
     }
 
     /**
-     * Looks through the files {@code *.log}, {@code *.out} and {@code *.err} below {@code folder}, and for crash dumps.
+     * Scans the {@code *.log}, {@code *.out} and {@code *.err} files below {@code folder}, and searches for crash
+     * dumps.
      *
-     * @throws IOException if they cannot be read
+     * @throws IOException if a file cannot be read
      */
     public Verdict check(Path folder) throws IOException {
         Findings findings = new Findings(NAME);
@@ -62,11 +67,11 @@ public final class LogScan {
     }
 
     private void scan(Path folder, Path file, Findings findings) throws IOException {
-        // A killed node may leave half a character behind: unlike Files.newBufferedReader, this does not mind.
+        // A killed node may leave a truncated UTF-8 character, which Files.newBufferedReader would reject.
         try (BufferedReader in =
                 new BufferedReader(new InputStreamReader(Files.newInputStream(file), StandardCharsets.UTF_8))) {
-            String thrown = ""; // the line above the frames, which says what was thrown
-            boolean silent = false; // told already, or expected: causes share their exception's lot
+            String thrown = ""; // the line above the stack frames, which names the exception
+            boolean silent = false; // the exception, including its causes, is expected or already reported
             int number = 0;
             for (String line = in.readLine(); line != null; line = in.readLine()) {
                 number++;

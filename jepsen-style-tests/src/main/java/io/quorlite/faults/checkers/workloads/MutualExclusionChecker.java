@@ -14,11 +14,12 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * No two owners hold a lock at one time, and each new holder's fence is higher. An owner holds a lock from when it learned
- * so until it asks to give it back, or until the time it was promised, counted from when it sent the call, has passed.
+ * A check that no two owners hold a lock at once, and that fencing tokens increase. A hold starts with the acquire's
+ * response. It ends when the owner requests the release, or when the granted duration, measured from the request, has
+ * passed.
  */
 public final class MutualExclusionChecker implements Checker {
-    /** One hold of a lock. */
+    /** One interval in which an owner held a lock. */
     private static final class Hold {
         final Operation acquired;
         final String owner;
@@ -92,7 +93,7 @@ public final class MutualExclusionChecker implements Checker {
     }
 
     private static void checkLock(String lock, List<Hold> holds, Findings findings) {
-        // An owner that learned of its hold too late to use it never held the lock.
+        // Ignore holds that had expired before the owner received the response.
         List<Hold> inTime = holds.stream()
                 .filter(hold -> hold.fromNanos < hold.toNanos)
                 .sorted(Comparator.comparingLong(hold -> hold.fromNanos))

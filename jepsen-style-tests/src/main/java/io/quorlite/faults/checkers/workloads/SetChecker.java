@@ -15,8 +15,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * A set that only grows: what was acknowledged or has been read is in every read that begins later; nothing is in it that
- * was not asked for, failed, or is yet to be asked for. Reads are linearizable ones.
+ * A check of grow-only sets with linearizable reads. An element that was acknowledged or read must appear in every
+ * later read. A read must not contain an element whose add failed or had not been invoked.
  */
 public final class SetChecker implements Checker {
     @Override
@@ -49,7 +49,7 @@ public final class SetChecker implements Checker {
                 + " sets");
     }
 
-    /** A read, with its elements ready to be looked up. */
+    /** A read, with its elements indexed for lookup. */
     private record Read(Operation operation, List<String> listed, SortedSet<String> elements) {
         Read(Operation operation) {
             this(operation, ((Response.SetElements) operation.answer()).elements());
@@ -64,7 +64,7 @@ public final class SetChecker implements Checker {
         final String name;
         final Map<String, Operation> adds = new TreeMap<>();
         final List<Read> reads = new ArrayList<>();
-        /** By element: the line since which it is known to be in the set. */
+        /** The history line from which each element is known to be in the set. */
         final Map<String, Integer> knownSince = new TreeMap<>();
 
         OneSet(String name) {
@@ -114,7 +114,8 @@ public final class SetChecker implements Checker {
             }
             if (after.isEmpty()) {
                 Operation add = adds.get(element);
-                if (add != null && add.returnIndex() == since) { // not first known from the last read
+                if (add != null && add.returnIndex() == since) {
+                    // the element became known through its add, not through the last read
                     findings.undecided("set " + name + " was not read after " + element + " had been added");
                 }
             } else if (missing.size() == after.size()) {

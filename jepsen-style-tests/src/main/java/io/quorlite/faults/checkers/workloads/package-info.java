@@ -1,4 +1,4 @@
-/** Checkers of one promise each, that need no search: sums, sets, locks, hashes, logs. */
+/** Checkers of one invariant each that need no search: totals, sets, locks, hashes and logs. */
 @NullMarked
 package io.quorlite.faults.checkers.workloads;
 
