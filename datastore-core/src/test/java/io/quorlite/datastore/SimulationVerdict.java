@@ -30,11 +30,11 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Judges a run that has come to rest from its log alone, which the naive model of etcd's semantics replays: what
- * callers were told, what watches heard, when leases ended, what members hold.
+ * Checks a settled simulation run by replaying its log on a naive model of etcd. It compares call results, watch
+ * events, lease expiry times and the members' final state with the model.
  */
 final class SimulationVerdict {
-    private static final long SLACK_NANOS = 2_000_000; // clocks are read in milliseconds
+    private static final long SLACK_NANOS = 2_000_000; // clocks have millisecond resolution
     /** More than the results of all concurrent calls take together. */
     private static final long HUGE_RESULT_BYTES = 16 << 20;
 
@@ -44,14 +44,18 @@ final class SimulationVerdict {
     private static final Set<Kind> REFUSED_BY_STATE = EnumSet.of(
             Kind.KEY_NOT_FOUND, Kind.LEASE_NOT_FOUND, Kind.LEASE_EXISTS, Kind.COMPACTED, Kind.FUTURE_REVISION);
 
-    /** Where a command is in the log, and what the model says it did. */
+    /** A command's log index, and its effect according to the model. */
     private record Placed(long index, @Nullable Object result, MvccException.@Nullable Kind refusal, boolean changed) {}
 
     private record HashedRevisions(long compacted, long upTo) {}
 
     private record Grant(long ttlSeconds, long appendedNanos) {}
 
-    /** @param byTheLeader whether it had expired, in a leader's eyes */
+    /**
+     * The end of a lease.
+     *
+     * @param byTheLeader true if a leader revoked the lease because it had expired
+     */
     private record End(long appendedNanos, boolean byTheLeader) {}
 
     private final CommittedLog log;
@@ -71,7 +75,11 @@ final class SimulationVerdict {
 
     private boolean loading;
 
-    /** @param backup the backup that the run restores; null if there is no restore */
+    /**
+     * Creates a checker.
+     *
+     * @param backup the backup that the run restores; null if there is no restore
+     */
     SimulationVerdict(CommittedLog log, List<SimulatedCall> calls, @Nullable SimulatedBackup backup) {
         this.backup = backup;
         this.log = log;

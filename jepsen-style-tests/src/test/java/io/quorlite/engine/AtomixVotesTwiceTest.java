@@ -30,12 +30,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /**
- * Why {@code io.atomix:atomix-raft} is not the engine (docs/adr/0001): its newest release, 3.1.12, grants two votes in one term.
+ * Shows why Quorlite does not use {@code io.atomix:atomix-raft} (docs/adr/0001): its latest release, 3.1.12, can grant
+ * two votes in one term.
  *
- * <p>Raft lets a server vote once in a term (Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm",
- * section 5.2); two votes let two leaders be elected in it, and then acknowledged writes are lost. {@code RaftContext.setLeader}
- * writes an empty vote whenever a leader of the current term is learnt. These tests pass while the fault is there: should one
- * fail with a newer release, the decision can be looked at again.
+ * <p>Raft allows one vote per term (Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm",
+ * section 5.2). A second vote can elect two leaders and lose acknowledged writes. {@code RaftContext.setLeader} clears
+ * the stored vote whenever it learns the current term's leader. These tests pass while the bug exists; if one fails
+ * with a newer release, revisit the decision.
  */
 class AtomixVotesTwiceTest {
     private static final MemberId SELF = MemberId.from("n1");
@@ -70,7 +71,7 @@ class AtomixVotesTwiceTest {
     }
 
     @Test
-    void theVoteIsForgottenOnceTheLeaderOfTheTermIsKnown() throws Exception {
+    void forgetsVoteOnceLeaderOfTermIsKnown() throws Exception {
         try (Server server = new Server(directory)) {
             server.vote(SECOND);
             assertThat(server.storedVote()).isEqualTo(SECOND);
@@ -84,7 +85,7 @@ class AtomixVotesTwiceTest {
         }
     }
 
-    /** One atomix server in three, with its votes on disk; the others are played by the test. */
+    /** One Atomix server of a three-member cluster, with its vote on disk. The test acts as the other two. */
     private static final class Server implements AutoCloseable {
         private final RaftContext context;
 
@@ -104,7 +105,7 @@ class AtomixVotesTwiceTest {
                     silent(PrimitiveTypeRegistry.class),
                     ThreadModel.SHARED_THREAD_POOL.factory("proof-%d", 2, LoggerFactory.getLogger(Server.class)),
                     true);
-            // Long enough that no election of its own begins while the test plays the other two.
+            // Long enough that the server starts no election during the test.
             context.setElectionTimeout(java.time.Duration.ofMinutes(5));
             context.getCluster().bootstrap(List.of(SELF, SECOND, THIRD));
             onThread(() -> {
@@ -113,7 +114,10 @@ class AtomixVotesTwiceTest {
             });
         }
 
-        /** What atomix stores beside the vote. Its own list of types needs parts of the JDK that are closed since 17. */
+        /**
+         * Returns the types that Atomix serializes. Its own list needs JDK internals that are inaccessible since Java
+         * 17.
+         */
         private static Namespace storedTypes() {
             return Namespace.builder()
                     .register(Configuration.class)
@@ -179,7 +183,7 @@ class AtomixVotesTwiceTest {
             context.close();
         }
 
-        /** A peer that never answers: what it would say does not matter to the vote. */
+        /** Returns a stub whose calls never complete. Its responses are irrelevant to the vote. */
         private static <T> T silent(Class<T> port) {
             return port.cast(
                     Proxy.newProxyInstance(port.getClassLoader(), new Class<?>[] {port}, (proxy, method, arguments) -> {

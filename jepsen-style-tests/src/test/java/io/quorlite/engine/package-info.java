@@ -1,2 +1,2 @@
-/** Evidence for the choice of the Raft engine (docs/adr/0001). */
+/** Evidence for the choice of the Raft library (docs/adr/0001). */
 package io.quorlite.engine;

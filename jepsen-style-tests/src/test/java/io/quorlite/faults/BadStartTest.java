@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Starts that must not go well, and what is said then; and those that must go well all the same. */
+/** Node startup under bad conditions: which starts must fail and with which message, and which must succeed. */
 @Full
 @RealTime
 @SafetyVerdict
@@ -56,7 +56,7 @@ class BadStartTest {
     }
 
     @Test
-    void aSecondProcessOnTheSameDirectoryIsRefusedAndTheFirstGoesOn() throws Exception {
+    void rejectsSecondProcessOnSameDirectoryAndKeepsFirstRunning() throws Exception {
         NodeProcess second = other("n1", List.of());
         second.start();
 
@@ -66,7 +66,7 @@ class BadStartTest {
     }
 
     @Test
-    void aDirectoryOfAnotherClusterIsRefused() throws Exception {
+    void rejectsDirectoryOfAnotherCluster() throws Exception {
         cluster.node(0).stop();
         NodeProcess other = other("n1", List.of("--initial-cluster-token", "another"));
         other.start();
@@ -76,7 +76,7 @@ class BadStartTest {
     }
 
     @Test
-    void anAddressThatOthersCanReachIsRefusedWithoutTls() throws Exception {
+    void refusesNonLoopbackAddressWithoutTls() throws Exception {
         NodeProcess open = new NodeProcess(
                 "open", Launcher.path(), folder.resolve("open"), List.of("--listen-client", "0.0.0.0:0"));
         open.start();
@@ -87,9 +87,9 @@ class BadStartTest {
     }
 
     @Test
-    void aTornLastRecordIsCutAndNothingAcknowledgedIsLost() throws Exception {
+    void truncatesTornLastRecordWithoutLosingAcknowledgedWrites() throws Exception {
         cluster.node(0).kill();
-        // What a crash in the middle of an append leaves: the beginning of a record behind the last whole one.
+        // Simulate a crash during an append: a partial record after the last complete one.
         Path segment = newest("raft/log", ".segment");
         long end = endOfRecords(segment);
         write(segment, end, new byte[] {1, 2, 3, 4, 5, 6, 7});
@@ -100,7 +100,7 @@ class BadStartTest {
     }
 
     @Test
-    void aFlippedBitInTheLogIsRefusedWithTheFileThatHasIt() throws Exception {
+    void exitsOnCorruptLogAndNamesTheSegment() throws Exception {
         cluster.node(0).kill();
         Path segment = newest("raft/log", ".segment");
         flip(segment, endOfRecords(segment) / 2);
@@ -111,7 +111,7 @@ class BadStartTest {
     }
 
     @Test
-    void aFlippedBitInTheDatabaseIsNeverServedAndAllElseIs() throws Exception {
+    void failsReadOfCorruptRowAndServesOtherRows() throws Exception {
         NodeProcess node = cluster.node(0);
         node.stop();
         Path database = newest("db", ".db");
@@ -129,9 +129,9 @@ class BadStartTest {
         assertThat(node.isAlive()).isTrue();
     }
 
-    /** Another build's launcher once took them away just after they had been seen. */
+    /** The launcher of another build may delete the cached files just after this launcher has found them. */
     @Test
-    void aNodeStartsWithoutTheFilesThatTheLauncherKeepsForIt() throws Exception {
+    void startsWithEmptyLauncherCache() throws Exception {
         NodeProcess node = cluster.node(0);
         node.stop();
         node.setEnvironment("NODE_AGENT_CACHE", folder.resolve("empty").toString());
@@ -185,7 +185,7 @@ class BadStartTest {
         }
     }
 
-    /** Segments are filled with zeros ahead, so the records end where the zeros begin. */
+    /** Returns the end of the records in a segment, which is preallocated with zeros. */
     private static long endOfRecords(Path segment) throws IOException {
         byte[] bytes = Files.readAllBytes(segment);
         int end = bytes.length;

@@ -15,16 +15,16 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** What must hold of a cluster that is whole again. */
+/** Assertions about a cluster that has recovered. */
 @SafetyVerdict
 final class ClusterFacts {
     private static final ByteString EVERYTHING = ByteString.copyFrom(new byte[] {0});
 
     private ClusterFacts() {}
 
-    /** The member that leads, once one does. */
+    /** Waits for a leader and returns its index. */
     static int awaitLeader(ProcessCluster cluster) throws InterruptedException {
-        AtomicInteger leader = new AtomicInteger(-1); // looked for once: it may be gone the next moment
+        AtomicInteger leader = new AtomicInteger(-1); // keep the polled value: the leader may change at any time
         Waiting.until("a leader", Duration.ofSeconds(60), () -> {
             leader.set(cluster.leader());
             return leader.get() >= 0;
@@ -59,7 +59,7 @@ final class ClusterFacts {
         assertThat(hashes).as("hash of each member at revision " + revision).containsOnly(hashes.get(0));
     }
 
-    /** Every acknowledged write is on every member, at the revision that was acknowledged. */
+    /** Asserts that every member has every acknowledged write, at the acknowledged revision. */
     static void nothingAcknowledgedIsLost(ProcessCluster cluster, Map<String, Long> acknowledged) {
         for (int i = 0; i < cluster.size(); i++) {
             Map<String, Long> stored = modRevisions(cluster, i);
@@ -71,7 +71,10 @@ final class ClusterFacts {
         }
     }
 
-    /** Where each write puts one key of its own, every revision from 2 on belongs to exactly one key. */
+    /**
+     * Asserts that each revision from 2 to {@code newest} belongs to exactly one key. Requires that each write puts one
+     * unique key.
+     */
     static void revisionsHaveNoGap(ProcessCluster cluster, long newest) {
         for (int i = 0; i < cluster.size(); i++) {
             List<Long> revisions =

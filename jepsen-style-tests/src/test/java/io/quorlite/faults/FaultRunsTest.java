@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A short run of the harness as a whole; the matrix has the others. */
+/** One short end-to-end run of the harness. The fault matrix covers the other cells. */
 @Hunt // the gate runs the quick fault matrix instead
 @RealTime
 @SafetyVerdict
@@ -26,7 +26,7 @@ class FaultRunsTest {
 
     @ParameterizedTest
     @CsvSource("register, kill-leader, 1")
-    void keepsItsPromisesUnderFaults(String workload, String nemesis, long seed) throws Exception {
+    void upholdsGuaranteesUnderFaults(String workload, String nemesis, long seed) throws Exception {
         Cell cell = Cell.of(workload, nemesis, 3, SECONDS, seed);
 
         Result result = Run.of(cell, Launcher.path(), folder);

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.opentest4j.TestAbortedException;
 
-/** A real node on a real file system of 64 MiB that is filled up, by the node itself and by others. Needs root. */
+/** A real node on a 64 MiB file system that the node or another process fills. Needs root. */
 @Full
 @RealTime
 @SafetyVerdict
@@ -74,7 +74,7 @@ class FullDiskTest {
     }
 
     @Test
-    void aDiskThatTheNodeFillsItselfIsReadDeletedFromAndFilledAgain() throws Exception {
+    void allowsReadsAndDeletesAndRecoversAfterNodeFillsDisk() throws Exception {
         for (int round = 1; round <= 3; round++) {
             putUntilFull(50);
             everythingIsThere();
@@ -82,7 +82,7 @@ class FullDiskTest {
                 cluster.node(0).kill();
                 cluster.startAll();
                 everythingIsThere();
-                putUntilFull(0); // a start gives back some, too
+                putUntilFull(0); // a restart also frees some space
             }
 
             deleteAll();
@@ -95,7 +95,7 @@ class FullDiskTest {
     }
 
     @Test
-    void aDiskThatOthersFillStopsNoReadsAndNoStartAndRecoversByItself() throws Exception {
+    void servesReadsRestartsAndRecoversAfterOtherProcessFillsDisk() throws Exception {
         Path reserve = putSomeAndAwaitReserve();
 
         disk.fill(5 << 20);
@@ -119,9 +119,9 @@ class FullDiskTest {
         Waiting.until("a whole reserve again", LIMIT, () -> Files.size(reserve) == 4 << 20);
     }
 
-    /** Then a write may be under way that finds no room. */
+    /** A write in flight may then run out of space, which stops the node. */
     @Test
-    void aDiskThatIsFullFromOneMomentToTheNextCostsAStartAtWorst() throws Exception {
+    void suddenlyFullDiskCausesAtMostARestart() throws Exception {
         putSomeAndAwaitReserve();
 
         disk.fill(0);
@@ -149,7 +149,7 @@ class FullDiskTest {
         return disk.path().resolve("rest");
     }
 
-    /** Another program takes what is free now, and not what the node gives back meanwhile. */
+    /** Consumes the space that is free now, but not space that the node frees meanwhile. */
     private void takeTheRest() throws IOException {
         byte[] some = new byte[64 << 10];
         long taken = 0;
@@ -164,7 +164,7 @@ class FullDiskTest {
     }
 
     @Test
-    void aStartWithoutRoomAndWithoutReserveSaysSoAndWorksOnceThereIsRoom() throws Exception {
+    void startWithoutSpaceOrReserveFailsUntilSpaceIsFreed() throws Exception {
         assertThat(put("a")).isTrue();
         cluster.node(0).kill();
         Files.deleteIfExists(cluster.node(0).dataDirectory().resolve("reserve"));
@@ -181,7 +181,7 @@ class FullDiskTest {
         everythingIsThere();
     }
 
-    /** Whether it was taken; where it is not, it must be for want of room. */
+    /** Puts a key and returns whether it was accepted. Asserts that a rejection is for lack of space. */
     private boolean put(String key) {
         try {
             cluster.kv(0)
@@ -201,7 +201,10 @@ class FullDiskTest {
         }
     }
 
-    /** Until the alarm stays, after {@code least} writes: what the node gives back when its logs are cut and its keys swept is filled, too. */
+    /**
+     * Writes until more than {@code least} puts have succeeded and the NOSPACE alarm is set. This also fills space that
+     * the node frees by compaction.
+     */
     private void putUntilFull(int least) throws Exception {
         int before = written;
         Waiting.until("more than " + least + " writes and a full disk", LIMIT, () -> {
@@ -248,7 +251,7 @@ class FullDiskTest {
         assertThat(keys).containsExactlyElementsOf(acknowledged);
     }
 
-    /** Of those that have their value. */
+    /** Returns the keys that have the expected value. */
     private List<String> keys() {
         return cluster
                 .kv(0)

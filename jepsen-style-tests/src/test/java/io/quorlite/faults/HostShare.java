@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A small host's memory and processor time for a program and what it starts: control groups where this host lets them be made, else one of its
- * processors alone. Close it once the program has ended.
+ * Limits a program and its children to the memory and CPU of a small host. It uses cgroups if it can create them, and
+ * otherwise pins the program to one CPU. Close it after the program has exited.
  */
 final class HostShare implements AutoCloseable {
     private static final Path ROOT = Path.of("/sys/fs/cgroup");
@@ -19,7 +19,11 @@ final class HostShare implements AutoCloseable {
     private final List<Path> groups = new ArrayList<>();
     private boolean limited = true;
 
-    /** @param cpuPercent of one processor */
+    /**
+     * Creates the limits.
+     *
+     * @param cpuPercent the CPU quota, in percent of one processor
+     */
     HostShare(int megabytes, int cpuPercent) throws IOException {
         String bytes = Long.toString((long) megabytes << 20);
         String micros = Integer.toString(PERIOD_MICROS / 100 * cpuPercent);
@@ -45,7 +49,9 @@ final class HostShare implements AutoCloseable {
         }
     }
 
-    /** A program in {@code folder} that becomes {@code program}, within this share. */
+    /**
+     * Writes a wrapper script into {@code folder} that runs {@code program} within the limits, and returns its path.
+     */
     Path holding(Path program, Path folder) throws IOException {
         StringBuilder script = new StringBuilder("#!/bin/sh\n");
         groups.forEach(group -> script.append("echo $$ >").append(group).append("/cgroup.procs\n"));

@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A member that was down for so long that the log entries it needs are gone. */
+/** A member that was down for so long that the log entries it needs have been compacted. */
 @Full
 @RealTime
 @SafetyVerdict
@@ -20,7 +20,7 @@ class LaggingMemberTest {
     Path folder;
 
     @Test
-    void isSentTheDatabaseWhenTheLogItNeedsWasCompactedAway() throws Exception {
+    void installsSnapshotAfterLogCompaction() throws Exception {
         List<String> shortLog = List.of("--snapshot-entries", "100", "--log-tail-entries", "50");
         try (ProcessCluster cluster = new ProcessCluster(Launcher.path(), folder, 3, shortLog)) {
             cluster.startAll();

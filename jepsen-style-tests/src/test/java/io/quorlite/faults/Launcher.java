@@ -3,7 +3,7 @@ package io.quorlite.faults;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Where the tests find the launcher: beside this module, built earlier in the same run. */
+/** Locates the {@code node-agent} launcher, which the same build produces earlier. */
 public final class Launcher {
     private static final Path PATH = find();
 

@@ -14,15 +14,17 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The launcher on hosts, and in folders, as they are. */
+/** The launcher script under unusual locales, paths, heap sizes and installations. */
 @RealTime
 class LauncherTest {
     @TempDir
     Path folder;
 
-    /** As services and containers have it. The shell makes the names, whatever the locale of this JVM. */
+    /**
+     * Services and containers often have no locale. The shell creates the names, so this JVM's locale does not matter.
+     */
     @Test
-    void foldersMayHaveAnyNameWithoutALocale() throws Exception {
+    void supportsNonAsciiPathsWithoutLocale() throws Exception {
         String inFolders = "e=$(printf '\\303\\251') && mkdir -p \"$1/$e/program/bin\" && cd \"$1/$e\""
                 + " && cp \"$2\" program/bin && ln -s \"${2%/bin/*}/target\" program/target"
                 + " && program/bin/node-agent config set --data-dir \"$e\" log.level=debug"
@@ -43,7 +45,7 @@ class LauncherTest {
     }
 
     @Test
-    void aHeapThatIsTooSmallIsRefusedWithTheLeast() throws Exception {
+    void rejectsTooSmallHeapAndNamesTheMinimum() throws Exception {
         for (String heap : List.of("63m", "32M", "1000", "plenty", "g")) {
             Command command = RunningCommand.start(
                             Launcher.path(), folder, Map.of("NODE_AGENT_HEAP", heap), "run", "--help")
@@ -56,7 +58,7 @@ class LauncherTest {
 
     @Test
     @Full
-    void theLeastHeapIsEnoughForTheJvm() throws Exception {
+    void startsWithMinimumHeap() throws Exception {
         for (String heap : List.of("64m", "65536K", "67108864", "64MiB")) {
             Command command = RunningCommand.start(
                             Launcher.path(), folder, Map.of("NODE_AGENT_HEAP", heap), "run", "--help")
@@ -66,9 +68,9 @@ class LauncherTest {
         }
     }
 
-    /** The program is one that prints what it was started with, in place of an archive's Java. */
+    /** A script that prints its arguments replaces the release archive's {@code java}. */
     @Test
-    void anArchivesClassesAreReadFromAJarThatWasReplaced() throws Exception {
+    void ignoresAotCacheAfterJarIsReplaced() throws Exception {
         Path program = Files.createDirectories(folder.resolve("program/bin")).resolve("node-agent");
         Files.copy(Launcher.path(), program, StandardCopyOption.COPY_ATTRIBUTES);
         Path java =

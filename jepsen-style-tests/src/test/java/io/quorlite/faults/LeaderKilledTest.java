@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three processes, 16 clients, and a leader that is killed with {@code kill -9} again and again. */
+/** Repeatedly kills the leader of three nodes with {@code SIGKILL} while 16 clients write. */
 @Full
 @RealTime
 @SafetyVerdict

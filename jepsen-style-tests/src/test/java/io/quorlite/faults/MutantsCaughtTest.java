@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The harness notices wrong servers: the quickest of them; {@code bin/mutants} has all. */
+/** The harness detects the mutants that are quickest to catch. {@code bin/mutants} runs all of them. */
 @Full
 @RealTime
 class MutantsCaughtTest {

@@ -9,7 +9,10 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the launcher has recorded for its archive of classes. A part of it that failed would only make starts slow, and nobody would see why. */
+/**
+ * The training run that creates the launcher's CDS archive. A failure in it would otherwise go unnoticed and only slow
+ * down startup.
+ */
 @Full
 @RealTime
 class RehearsalTest {
@@ -17,7 +20,7 @@ class RehearsalTest {
     Path folder;
 
     @Test
-    void nodesAndCommandsGetThroughAllOfIt() throws Exception {
+    void trainingRunCompletes() throws Exception {
         Command rehearsal = Command.run(Launcher.path(), folder, "warm-up", "--rehearse", folder.toString());
 
         assertThat(rehearsal.exitCode()).as(rehearsal.all()).isZero();
@@ -27,7 +30,7 @@ class RehearsalTest {
     /** Building the archive runs the same training with more rounds, and fails if the training fails. */
     @Hunt
     @Test
-    void nodesAloneAnswerOrdinaryCallsInPlainTextAndByTls() throws Exception {
+    void nodeOnlyTrainingRunCompletes() throws Exception {
         Command rehearsal =
                 Command.run(Launcher.path(), folder, "warm-up", "--nodes", folder.toString(), "--rounds", "2");
 

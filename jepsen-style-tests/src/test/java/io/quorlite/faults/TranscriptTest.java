@@ -17,18 +17,18 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A Kubernetes API server's recorded traffic, played to node processes as a user starts them. */
+/** Replays recorded kube-apiserver traffic against real node processes. */
 @Full
 @RealTime
 @SafetyVerdict
 class TranscriptTest {
-    /** A busy machine may not change its leader here: nothing is asked twice, as nothing was. */
+    /** A long election timeout. The replay does not retry, so a busy machine must not cause a leader change. */
     private static final List<String> PATIENT = List.of("--election-timeout", "2s");
 
     @TempDir
     Path folder;
 
-    /** Of memory and a processor, for a node that is held to them. */
+    /** The memory limit of the simulated small host, in MiB. */
     private static final int SMALL_MEGABYTES = 160;
 
     private static final int SMALL_CPU_PERCENT = 50;
@@ -36,14 +36,14 @@ class TranscriptTest {
     @ParameterizedTest
     @Hunt // in the gate: the small host below, and KubeApiserverTranscriptTest on three members
     @ValueSource(ints = {1, 3})
-    void nodesAnswerAsTheRecordedEtcdDid(int size) throws Exception {
+    void responsesMatchRecordedEtcd(int size) throws Exception {
         try (ProcessCluster cluster = new ProcessCluster(Launcher.path(), folder, size, PATIENT)) {
             replay(cluster);
         }
     }
 
     @Test
-    void aNodeOnASmallHostAnswersAsWell() throws Exception {
+    void responsesMatchRecordedEtcdOnSmallHost() throws Exception {
         try (HostShare share = new HostShare(SMALL_MEGABYTES, SMALL_CPU_PERCENT);
                 ProcessCluster cluster =
                         new ProcessCluster(share.holding(Launcher.path(), folder), folder, 1, PATIENT)) {

@@ -15,8 +15,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Clients that put keys nobody else puts, one call at a time each, until a number of them is acknowledged. An error leaves a
- * write's outcome unknown: the client goes on with the next key at the next member.
+ * Sequential clients that put unique keys until a given number of writes is acknowledged. After an error the write's
+ * outcome is unknown, and the client continues with the next key on the next member.
  */
 @SafetyVerdict
 final class UniqueWrites {
@@ -48,12 +48,12 @@ final class UniqueWrites {
         return count.get();
     }
 
-    /** The revision of each acknowledged write, by key. */
+    /** Returns the revision of each acknowledged write, by key. */
     Map<String, Long> acknowledged() {
         return acknowledged;
     }
 
-    /** Keys whose writes may or may not have happened, with what was said. */
+    /** Returns the error of each write with an unknown outcome, by key. */
     Map<String, String> unknown() {
         return unknown;
     }

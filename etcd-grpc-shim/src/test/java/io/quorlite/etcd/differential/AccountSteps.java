@@ -23,7 +23,10 @@ import io.quorlite.etcd.proto.rpc.AuthUserRevokeRoleRequest;
 import java.util.List;
 import java.util.Random;
 
-/** Draws requests about users and roles: few names, wrong ones among them, and permissions on the keys of {@link Steps}. */
+/**
+ * Generates random user and role requests. It uses a few names, including invalid ones, and permissions on the keys of
+ * {@link Steps}.
+ */
 final class AccountSteps {
     static final List<String> USERS = List.of("root", "alice", "bob", "carol");
     static final List<String> PASSWORDS = List.of("one", "two", "");
@@ -36,7 +39,7 @@ final class AccountSteps {
         this.random = random;
     }
 
-    /** What may be asked or changed. */
+    /** Returns a random query or change. */
     Message next() {
         return switch (random.nextInt(24)) {
             case 0, 1 -> addUser();
@@ -52,7 +55,7 @@ final class AccountSteps {
                         .setName(user())
                         .setRole(role())
                         .build();
-            case 8 -> // of no name etcd says to nobody that there is no such user
+            case 8 -> // no empty name: etcd answers that from an anonymous client with "user not found"
                 AuthUserGetRequest.newBuilder().setName(pick(USERS)).build();
             case 9 -> AuthUserListRequest.getDefaultInstance();
             case 10, 11 -> AuthRoleAddRequest.newBuilder().setName(role()).build();
@@ -67,7 +70,10 @@ final class AccountSteps {
         };
     }
 
-    /** Nobody can log in who got an empty one; root has to, or nothing can be changed any more. */
+    /**
+     * Returns a password change. Root never gets an empty password, which would prevent its login and all further
+     * changes.
+     */
     private Message changePassword() {
         String user = user();
         return AuthUserChangePasswordRequest.newBuilder()
@@ -108,12 +114,12 @@ final class AccountSteps {
     }
 
     /**
-     * Always the same for a key: of a role's permissions that begin at one key, etcd 3.5 replaces only the first, and adds
-     * others again and again.
+     * Returns a fixed range end for each key. Of a role's permissions with the same start key, etcd 3.5 replaces only
+     * the first and duplicates the others.
      */
     private static ByteString end(String key) {
         return switch (key) {
-            case "a" -> Steps.key("b"); // and there the next begins: together they are one
+            case "a" -> Steps.key("b"); // adjacent to the next range, so that the two merge
             case "b" -> Steps.key("c");
             case "c" -> ByteString.EMPTY;
             case "c/" -> Steps.key("c0");
@@ -130,7 +136,7 @@ final class AccountSteps {
         return random.nextInt(20) == 0 ? "" : pick(ROLES);
     }
 
-    /** etcd 3.6 says of the role root that it may everything, 3.5 what was granted to it. */
+    /** Returns a role other than root, for which etcd 3.6 reports all permissions but 3.5 only the granted ones. */
     private String roleButRoot() {
         return ROLES.get(1 + random.nextInt(ROLES.size() - 1));
     }

@@ -37,19 +37,19 @@ import net.jqwik.api.lifecycle.AfterContainer;
 import net.jqwik.api.lifecycle.BeforeContainer;
 
 /**
- * Users and roles that change at random, while these users read and write: this store allows what a real etcd allows, and
- * refuses the rest in the same words.
+ * Changes users and roles at random while those users read and write. Quorlite must allow the same requests as a real
+ * etcd, and reject the others with the same errors.
  */
 @AddLifecycleHook(DifferentialTest.SkipWithoutEtcd.class)
 @AddLifecycleHook(ShareOfTries.class)
 @SingleJdk
 class AuthDifferentialTest {
-    private static final int SEQUENCES = 15; // most of their time is spent on logins
+    private static final int SEQUENCES = 15; // logins take most of the time
     private static final int STEPS = 60;
 
     /**
-     * Has etcd commit each change at once. In the 100 ms that this may take otherwise, 3.5.30 can know a user as he was before
-     * his last change, if another one was changed since: it takes his old password then, and refuses the new one.
+     * Makes etcd commit each change immediately. Otherwise, for up to 100 ms, etcd 3.5.30 can see a user's previous
+     * state if another user changed since. It then accepts the old password and rejects the new one.
      */
     private static final String COMMIT_AT_ONCE = "--backend-batch-limit=1";
 
@@ -73,7 +73,7 @@ class AuthDifferentialTest {
     }
 
     @Property(tries = SEQUENCES, shrinking = ShrinkingMode.OFF)
-    void usersMayWhatEtcdsMay(@ForAll("seeds") long seed) {
+    void authorizesRequestsLikeEtcd(@ForAll("seeds") long seed) {
         assertThat(new Sequence(seed).difference()).as("seed " + seed).isEmpty();
     }
 
@@ -82,13 +82,13 @@ class AuthDifferentialTest {
         return Arbitraries.randomValue(Random::nextLong);
     }
 
-    /** One of random steps, from a store without users on. */
+    /** A sequence of random steps that starts from a store without users. */
     private static final class Sequence {
         private final Random random;
         private final Steps data;
         private final AccountSteps accounts;
         private final StringBuilder story = new StringBuilder();
-        /** A token of each user on each of the two. */
+        /** Each user's token on etcd. {@code ours} holds the tokens on Quorlite. */
         private final Map<String, String> theirs = new HashMap<>();
 
         private final Map<String, String> ours = new HashMap<>();
@@ -147,12 +147,15 @@ class AuthDifferentialTest {
             return request instanceof CompactionRequest ? "" : both(user(), request);
         }
 
-        /** Nobody among them. */
+        /** Returns a random user, or occasionally the empty name of an anonymous client. */
         private String user() {
             return random.nextInt(10) == 0 ? "" : AccountSteps.USERS.get(random.nextInt(AccountSteps.USERS.size()));
         }
 
-        /** After these etcd looks at the request's form before it looks at the token, and here it is the other way round. */
+        /**
+         * Returns whether the change may invalidate tokens, so that all users must log in again. With a stale token the
+         * errors can differ: etcd validates the request first, and Quorlite the token.
+         */
         private static boolean endsTokens(Message change) {
             return change instanceof AuthUserDeleteRequest
                     || change instanceof AuthUserAddRequest
@@ -180,7 +183,7 @@ class AuthDifferentialTest {
             return expected.equals(actual) ? "" : "etcd: " + expected + "\nquorlite: " + actual + "\n";
         }
 
-        /** What a user's password is after a request that was taken. */
+        /** Records the password that a successful request set. */
         private void remember(Message request) {
             if (request instanceof AuthUserAddRequest add) {
                 passwords.put(add.getName(), add.getPassword());
@@ -216,7 +219,7 @@ class AuthDifferentialTest {
             return token == null ? peer : peer.with(token);
         }
 
-        /** Takes all users and roles away, whatever password root has. */
+        /** Disables authentication and deletes all users and roles, trying each possible root password. */
         private static void clear(Peer peer) {
             for (String password : AccountSteps.PASSWORDS) {
                 try {

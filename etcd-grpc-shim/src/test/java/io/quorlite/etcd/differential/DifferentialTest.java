@@ -36,8 +36,8 @@ import net.jqwik.api.lifecycle.LifecycleContext;
 import net.jqwik.api.lifecycle.SkipExecutionHook;
 
 /**
- * Random sequences of calls and watches, told to this store and to a real etcd: every response and every watch the
- * same. A sequence that differs prints its steps; its seed belongs into {@link KnownDifferencesTest}.
+ * Sends random sequences of calls and watches to Quorlite and to a real etcd, and compares all responses and events. A
+ * failure prints the sequence's steps; add its seed to {@link KnownDifferencesTest}.
  */
 @AddLifecycleHook(DifferentialTest.SkipWithoutEtcd.class)
 @AddLifecycleHook(ShareOfTries.class)
@@ -48,10 +48,10 @@ class DifferentialTest {
     private static final int SEQUENCES = 2_000;
     private static final int STEPS = 30;
 
-    /** So many sequences have one that writes a key twice in one transaction, and compacts at it. */
+    /** One sequence in this many writes a key twice in one transaction and compacts at that revision. */
     private static final int WRITTEN_TWICE_EVERY = 4;
 
-    /** And so many one with locks, elections and alarms. */
+    /** One sequence in this many includes locks, elections and alarms. */
     private static final int TURNS_EVERY = 4;
 
     /** One sequence in this many ends with requests at the boundary of a compaction. */
@@ -66,8 +66,8 @@ class DifferentialTest {
     private static final int BATCH = SEQUENCES / TRIES;
 
     /**
-     * Sequences wait more than they work (etcd looks at watches of the past ten times a second), so some run side by
-     * side.
+     * The number of server pairs that run in parallel. Sequences mostly wait, because etcd syncs lagging watches only
+     * every 100 ms.
      */
     private static final int PAIRS = 5;
 
@@ -91,7 +91,7 @@ class DifferentialTest {
     @AfterContainer
     static void stop() throws IOException, InterruptedException {
         threads.shutdownNow();
-        // After a difference some are still under way, and give their pair back first.
+        // After a failure, some sequences are still running and must return their pair first.
         assertThat(threads.awaitTermination(60, TimeUnit.SECONDS)).isTrue();
         if (folder != null) {
             idle.forEach(Pair::close);
@@ -104,7 +104,7 @@ class DifferentialTest {
     }
 
     @Property(tries = TRIES, shrinking = ShrinkingMode.OFF)
-    void answersAndWatchesAreThoseOfEtcd(@ForAll("seeds") long first) throws Exception {
+    void responsesAndWatchEventsMatchEtcd(@ForAll("seeds") long first) throws Exception {
         List<Future<String>> differences = new ArrayList<>();
         for (int i = 0; i < BATCH; i++) {
             long seed = first + i;
@@ -115,7 +115,10 @@ class DifferentialTest {
         }
     }
 
-    /** A watch that ends shows as a failure of the comparison itself. */
+    /**
+     * Runs one seed, and returns the difference or an empty string. An exception, such as from a closed watch, counts
+     * as a difference.
+     */
     private static String difference(long seed) throws Exception {
         Pair pair = idle.take();
         try {
@@ -123,7 +126,7 @@ class DifferentialTest {
             if (difference.isEmpty() || !pair.etcdHasEnded()) {
                 return difference;
             }
-            // Another in its place, not more often than a few times, and said aloud.
+            // etcd has exited: log that and retry with a new pair, a limited number of times.
             int gone = etcdsGone.incrementAndGet();
             if (gone > ETCDS_GONE_MAX) {
                 return difference;
@@ -151,7 +154,7 @@ class DifferentialTest {
         List<Step> sequence =
                 Stream.generate(steps::next).limit(STEPS).collect(Collectors.toCollection(ArrayList::new));
         if (random.nextInt(WRITTEN_TWICE_EVERY)
-                == 0) { // drawn last, so that a seed's other steps are those it always had
+                == 0) { // generated last, so that a seed's other steps do not change
             sequence.addAll(random.nextInt(STEPS), new WrittenTwice(random).steps());
         }
         Random turns = new Random(seed + 1);
@@ -174,7 +177,7 @@ class DifferentialTest {
         return Arbitraries.randomValue(Random::nextLong);
     }
 
-    /** jqwik's way to skip a class with a reason. */
+    /** A jqwik hook that skips the class if etcd is not installed. */
     static final class SkipWithoutEtcd implements SkipExecutionHook {
         @Override
         public SkipResult shouldBeSkipped(LifecycleContext context) {

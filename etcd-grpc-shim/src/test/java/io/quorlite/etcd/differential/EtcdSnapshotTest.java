@@ -48,14 +48,14 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Who comes from etcd, or leaves for it, takes all along: keys, the history that there is, leases. */
+/** Migration from and to etcd through snapshots preserves keys, uncompacted history and leases. */
 @RealTime
 @SafetyVerdict
 @SingleJdk
 class EtcdSnapshotTest {
     private static final ByteString EVERYTHING = ByteString.copyFrom(new byte[] {0});
 
-    /** Its highest bit is set: behind the others to etcd, before them to Java. */
+    /** A lease id with its highest bit set, which sorts last in etcd (unsigned) but first in Java (signed). */
     private static final long HIGH_LEASE = -5;
 
     private static final long LEASE = 77;
@@ -74,14 +74,13 @@ class EtcdSnapshotTest {
                 Peer peer = new Peer("etcd", etcd.port())) {
             write(peer);
             facts = facts(peer);
-            assertThat(facts.get(facts.size() - 1)).contains("value 299"); // the watch did hear
+            assertThat(facts.get(facts.size() - 1)).contains("value 299"); // the watch received the events
             RealEtcd.run("etcdctl", "--endpoints=127.0.0.1:" + etcd.port(), "snapshot", "save", snapshot.toString());
         }
     }
 
-    /** There and back again: nothing is lost on either way. */
     @Test
-    void aSnapshotOfEtcdMakesABackupAndThatOneForEtcd() throws Exception {
+    void etcdSnapshotSurvivesRoundTripThroughBackup() throws Exception {
         Path backup = folder.resolve("backup.db");
         Path again = folder.resolve("again.db");
 
@@ -97,7 +96,7 @@ class EtcdSnapshotTest {
     }
 
     @Test
-    void etcdctlSavesASnapshotOfThisStoreWhichEtcdRestores() throws Exception {
+    void etcdRestoresSnapshotThatEtcdctlSavedFromQuorlite() throws Exception {
         Path saved = folder.resolve("ours.db");
         List<String> ours;
         try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve("ours")));
@@ -118,9 +117,9 @@ class EtcdSnapshotTest {
         }
     }
 
-    /** From here to etcd and back: who they are, their passwords, what they may, and that it matters. */
+    /** Users, passwords, permissions and the enabled state of authentication survive a migration to etcd and back. */
     @Test
-    void usersGoAlongBothWays() throws Exception {
+    void usersSurviveMigrationToEtcdAndBack() throws Exception {
         Path saved = folder.resolve("with users.db");
         Path back = folder.resolve("with users, by etcd.db");
         try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve("with users")));
@@ -196,7 +195,7 @@ class EtcdSnapshotTest {
         assertThatThrownBy(() -> peer.login("alice", "another")).hasMessageContaining("authentication failed");
     }
 
-    /** Compacted at revision 9, up to which there is more than a compaction leaves. */
+    /** Writes the test data. It compacts at revision 9, which discards several versions. */
     private static void write(Peer peer) {
         peer.call(LeaseGrantRequest.newBuilder().setID(LEASE).setTTL(1_000).build());
         peer.call(LeaseGrantRequest.newBuilder().setID(HIGH_LEASE).setTTL(2_000).build());
@@ -234,7 +233,10 @@ class EtcdSnapshotTest {
                 .build();
     }
 
-    /** All that a client can ask of {@link #write}, at the newest revision and at older ones, and what a watch hears. */
+    /**
+     * Returns everything that a client can observe of the data of {@link #write}: reads at several revisions, leases
+     * and watch events.
+     */
     private static List<String> facts(Peer peer) throws InterruptedException {
         List<String> facts = new ArrayList<>();
         for (long revision : new long[] {0, 8, 9, 10, 12, 13, 14, 200}) {
@@ -331,9 +333,9 @@ class EtcdSnapshotTest {
         return responses;
     }
 
-    /** Its revisions go on later, as after any restoration; what keys say of themselves stays. */
+    /** The store continues at a higher revision, as after any restore, but the keys keep their own revisions. */
     @Test
-    void aSnapshotOfEtcdIsRestored() throws Exception {
+    void restoresKeysAndLeasesFromEtcdSnapshot() throws Exception {
         DatastoreConfig config = DatastoreConfig.builder(folder.resolve("node")).build();
         Datastore.restore(snapshot, config);
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The commands a person types, on this store and on etcd: the same output, the same exit code. */
+/** Runs etcdctl commands against Quorlite and etcd, and compares their output and exit codes. */
 @RealTime
 @SafetyVerdict
 @SingleJdk
@@ -94,7 +94,7 @@ class EtcdctlTest {
 
     @Test
     void lease() throws Exception {
-        // etcdctl lets the server choose the id, which differs, so what it prints of it is masked.
+        // The server chooses the lease id, so ids in the output are masked.
         same("lease", "grant", "600");
         same("lease", "grant", "9000000001");
         same("lease", "revoke", "1234abcd");
@@ -131,7 +131,10 @@ class EtcdctlTest {
         assertThat(seen.get(1).output()).contains("PUT", "DELETE", "uno");
     }
 
-    /** These follow the recipes by themselves, in the same lines as the calls of the services. */
+    /**
+     * etcdctl implements locks and elections on the client side, with the same wait queues as the server's lock and
+     * election services.
+     */
     @Test
     void lockAndElect() throws Exception {
         same("lock", "l", "echo", "held");
@@ -147,7 +150,7 @@ class EtcdctlTest {
     }
 
     @Test
-    void aUserWhereNobodyHasToBeOne() throws Exception {
+    void acceptsCredentialsWhileAuthIsDisabled() throws Exception {
         same("--user", "root:secret", "put", "a", "1");
         same("--user", "root:secret", "get", "a");
     }
@@ -162,7 +165,7 @@ class EtcdctlTest {
         same("role", "grant-permission", "app", "readwrite", "app/", "--prefix");
         same("role", "grant-permission", "app", "read", "config");
         same("user", "grant-role", "alice", "app");
-        same("auth", "enable"); // which gives root its role
+        same("auth", "enable"); // also grants the root role to root
         same("put", "app/1", "one");
         same("--user", "alice:hers", "put", "app/1", "one");
         same("--user", "alice:hers", "get", "app/", "--prefix");
@@ -193,7 +196,7 @@ class EtcdctlTest {
         same("version");
     }
 
-    /** What a command printed, and how it ended; what two servers cannot have in common is masked. */
+    /** A command's exit code and output, with server-specific values masked. */
     private record Seen(int exitCode, String output) {}
 
     private void same(String... arguments) throws Exception {
@@ -227,7 +230,10 @@ class EtcdctlTest {
         return new Seen(process.exitValue(), masked(output, port));
     }
 
-    /** A command that goes on for ever is read for so many lines, which must be all that it prints, and then ended. */
+    /**
+     * Runs a command that never exits until it has printed {@code lines} lines, then kills it. It must print no further
+     * lines.
+     */
     private Seen runUntil(int port, int lines, String... arguments) throws Exception {
         Path out = Files.createTempFile(folder, "watch", ".txt");
         Process process =
@@ -252,7 +258,7 @@ class EtcdctlTest {
         return builder;
     }
 
-    /** Ids, times, sizes, addresses and versions differ by nature; what is around them must not. */
+    /** Masks ids, times, sizes, addresses and versions, which always differ between servers. */
     private static String masked(String output, int port) {
         return output.replace(":" + port, ":PORT")
                 .replaceAll("\"(cluster_id|member_id|raft_term)\":\\d+", "\"$1\":N")

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The same JSON over HTTP to this store and to a real etcd: the same status, the same bytes. */
+/** Sends the same JSON requests over HTTP to Quorlite and to a real etcd, and compares the status and the body. */
 @Timeout(120)
 @RealTime
 @SafetyVerdict
@@ -95,8 +95,8 @@ class JsonAnswersTest {
     }
 
     /**
-     * A line without what two servers cannot have in common. Blanks that etcd's library adds by chance go, and so does
-     * a refusal's second wording, which older gateways have.
+     * Normalizes a JSON line. It masks server-specific ids, and removes the random whitespace of etcd's JSON library
+     * and the duplicate {@code error} field of older gateways.
      */
     private static String stable(String line) {
         JsonElement json = JsonParser.parseString(line);
@@ -113,7 +113,7 @@ class JsonAnswersTest {
     }
 
     @Test
-    void answersAreThoseOfEtcd() throws Exception {
+    void responsesMatchEtcd() throws Exception {
         Random random = new Random(3);
         Steps steps = new Steps(random);
         JsonFormat.Printer theirNames = JsonFormat.printer();
@@ -140,7 +140,7 @@ class JsonAnswersTest {
     }
 
     @Test
-    void streamsAndRefusalsAreThoseOfEtcd() throws Exception {
+    void streamsAndErrorsMatchEtcd() throws Exception {
         same("/v3/lease/keepalive", "{\"ID\":\"404\"}{\"ID\":405}");
         same("/v3/lease/revoke", "{\"ID\":\"404\"}");
         same("/v3/kv/range", "");
@@ -151,7 +151,7 @@ class JsonAnswersTest {
     }
 
     @Test
-    void locksAndElectionsAreThoseOfEtcd() throws Exception {
+    void locksAndElectionsMatchEtcd() throws Exception {
         same("/v3/lease/grant", "{\"ID\":77,\"TTL\":600}");
         same("/v3/lock/lock", "{\"name\":\"bG9jaw==\",\"lease\":77}");
         same("/v3/election/campaign", "{\"name\":\"ZWxlY3Q=\",\"lease\":77,\"value\":\"bWU=\"}");
@@ -162,7 +162,7 @@ class JsonAnswersTest {
     }
 
     @Test
-    void whatOperatorsAskIsAnsweredAsByEtcd() throws Exception {
+    void maintenanceAndClusterResponsesMatchEtcd() throws Exception {
         same("/v3/maintenance/alarm", "{\"action\":\"ACTIVATE\",\"alarm\":\"NOSPACE\"}");
         same("/v3/maintenance/alarm", "{\"action\":\"GET\"}");
         same("/v3/kv/put", "{\"key\":\"YQ==\"}");
@@ -182,7 +182,7 @@ class JsonAnswersTest {
     }
 
     @Test
-    void usersAndRolesAreThoseOfEtcd() throws Exception {
+    void usersAndRolesMatchEtcd() throws Exception {
         same("/v3/auth/status", "{}");
         same("/v3/auth/authenticate", login("root"));
         for (String user : List.of("root", "alice")) {
@@ -222,7 +222,7 @@ class JsonAnswersTest {
         return "{\"name\":\"" + user + "\",\"password\":\"secret\"}";
     }
 
-    /** With a token that the user has just got from each. */
+    /** Compares the responses to a request that is sent with a fresh token of {@code user} from each server. */
     private static void sameAs(String user, String path, String json) throws Exception {
         assertThat(answer(pair.ourPort(), path, json, "Authorization", token(pair.ourPort(), user)))
                 .as(user + " " + path + " " + json)
@@ -237,7 +237,7 @@ class JsonAnswersTest {
     }
 
     @Test
-    void watchesAreThoseOfEtcd() throws Exception {
+    void watchesMatchEtcd() throws Exception {
         same("/v3/kv/put", "{\"key\":\"dw==\",\"value\":\"MQ==\"}");
         long revision = JsonParser.parseString(client.send(
                                 post(pair.ourPort(), "/v3/kv/range", "{\"key\":\"dw==\"}"),

@@ -28,7 +28,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** With the same key and option, tokens of a real etcd are good here, and those made here are good there. */
+/** With the same key and settings, Quorlite and a real etcd accept each other's JWTs. */
 @RealTime
 @SafetyVerdict
 @SingleJdk
@@ -37,7 +37,7 @@ class JwtOfEtcdTest {
     Path folder;
 
     @Test
-    void tokensAreGoodOnBothSides() throws Exception {
+    void etcdAndQuorliteAcceptEachOthersTokens() throws Exception {
         assumeTrue(RealEtcd.programs().isPresent(), RealEtcd.MISSING);
         String setting = "jwt,sign-method=PS384,ttl=10m,priv-key=" + key();
         DatastoreConfig config = DatastoreConfig.inDirectory(folder.resolve("ours"));

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Seeds with which {@link DifferentialTest} once found a difference; each is mended and stays so. */
+/** Regression cases for differences from etcd that {@link DifferentialTest} found and that have been fixed. */
 @RealTime
 @SafetyVerdict
 @SingleJdk
@@ -55,17 +55,17 @@ class KnownDifferencesTest {
                 -9176746980124838793L,
                 2616699738530482294L
             })
-    void isMended(long seed) throws Exception {
+    void previouslyFailingSeedMatchesEtcd(long seed) throws Exception {
         Steps steps = new Steps(new Random(seed));
         List<Step> sequence = Stream.generate(steps::next).limit(30).toList();
 
         assertThat(pair.difference(sequence)).isEmpty();
     }
 
-    /** A compaction to the revision of a transaction that wrote a key twice, and watches from there. */
+    /** Compacts at the revision of a transaction that wrote a key twice, and watches from that revision. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-    void isMendedWithKeysWrittenTwice(long seed) throws Exception {
+    void compactionAtKeyWrittenTwiceMatchesEtcd(long seed) throws Exception {
         assertThat(pair.difference(new WrittenTwice(new Random(seed)).steps())).isEmpty();
     }
 
@@ -77,10 +77,9 @@ class KnownDifferencesTest {
         }
     }
 
-    /** Locks and elections, each several times. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-    void turnsAreTheSame(long seed) throws Exception {
+    void locksAndElectionsMatchEtcd(long seed) throws Exception {
         Random random = new Random(seed);
         List<Step> sequence = new ArrayList<>();
         LeaseGrantRequest lease =
@@ -93,10 +92,9 @@ class KnownDifferencesTest {
         assertThat(pair.difference(sequence)).isEmpty();
     }
 
-    /** Alarms, and what else an operator asks for. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6})
-    void operatorsAreToldTheSame(long seed) throws Exception {
+    void alarmsAndOperatorRequestsMatchEtcd(long seed) throws Exception {
         assertThat(pair.difference(new OperatorSteps(new Random(seed)).steps())).isEmpty();
     }
 }

@@ -12,7 +12,9 @@ import io.quorlite.etcd.proto.rpc.LeaseTimeToLiveResponse;
 import io.quorlite.etcd.proto.rpc.ResponseHeader;
 import java.util.Comparator;
 
-/** Takes out of answers what two servers cannot have in common: who they are, their term, and a second more or less. */
+/**
+ * Normalizes responses by removing values that differ between any two servers, such as ids, terms and remaining TTLs.
+ */
 final class Normal {
     private Normal() {}
 
@@ -23,23 +25,23 @@ final class Normal {
     private static Message normal(Message.Builder answer) {
         if (answer instanceof LeaseTimeToLiveResponse.Builder timeToLive) {
             if (timeToLive.getTTL() > 0) {
-                timeToLive.setTTL(timeToLive.getGrantedTTL()); // what is left depends on the moment
+                timeToLive.setTTL(timeToLive.getGrantedTTL()); // the remaining TTL depends on timing
             }
-            // etcd keeps a lease's keys in a Go map, whose order is chance.
+            // etcd keeps a lease's keys in a Go map, whose order is random.
             var sorted = timeToLive.getKeysList().stream()
                     .sorted(ByteString.unsignedLexicographicalComparator())
                     .toList();
             timeToLive.clearKeys().addAllKeys(sorted);
         }
         if (answer instanceof LeaseLeasesResponse.Builder leases) {
-            // etcd lists leases in order of their expiry, which of leases granted together is chance.
+            // etcd lists leases by expiry, so the order of leases granted together is arbitrary.
             var sorted = leases.getLeasesList().stream()
                     .sorted(Comparator.comparingLong(LeaseStatus::getID))
                     .toList();
             leases.clearLeases().addAllLeases(sorted);
         }
         if (answer instanceof AlarmResponse.Builder alarms) {
-            // Go's maps again.
+            // etcd keeps alarms in Go maps, whose order is random.
             var sorted = alarms.getAlarmsList().stream()
                     .sorted(Comparator.comparing(AlarmMember::getAlarm).thenComparing(AlarmMember::getMemberID))
                     .toList();

@@ -22,8 +22,8 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Draws what an operator does: raises an alarm, of whomever, and clears it in the end. What clients are told meanwhile is
- * asked in between; a transaction in a transaction is not, whose puts etcd does not count.
+ * Generates operator steps: raises an alarm for some member id, sends client and operator requests, and clears the
+ * alarm. It omits nested transactions, because etcd does not count their puts against the quota.
  */
 final class OperatorSteps {
     private static final long NOBODY = 5;

@@ -38,7 +38,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** This store and a real etcd, both empty at first, and from then on told the same. */
+/** A Quorlite server and a real etcd that start empty and receive the same requests. */
 final class Pair implements AutoCloseable {
     private static final ByteString EVERYTHING = ByteString.copyFrom(new byte[] {0});
 
@@ -50,17 +50,21 @@ final class Pair implements AutoCloseable {
     private final ExecutorService other = Executors.newSingleThreadExecutor();
     private final Set<Long> granted = new TreeSet<>();
     /**
-     * Revisions whose transaction deletes a key and puts it again. etcd 3.5 lets a put follow the deletion of its key
-     * up to the end of the key space; a compaction at just that revision keeps the tombstone, drops the put behind it,
-     * and the next read of the key ends the process.
+     * Revisions whose transaction deletes a key and puts it again, at which the test must not compact. etcd 3.5 allows
+     * such a put after a delete that extends to the end of the key space. A compaction at exactly that revision keeps
+     * the tombstone and drops the put, and the next read of the key crashes etcd.
      */
     private final Set<Long> lostByCompaction = new HashSet<>();
-    /** Whether a watch may still be reading the past. */
+    /** Whether a watch may still be catching up on past revisions. */
     private boolean catchingUp;
 
     private WatchCreateRequest firstChange = WatchCreateRequest.getDefaultInstance();
 
-    /** @param settings of etcd */
+    /**
+     * Starts both servers.
+     *
+     * @param settings additional command-line options of etcd
+     */
     Pair(Path folder, String... settings) throws IOException, InterruptedException {
         realEtcd = RealEtcd.start(folder.resolve("etcd"), settings);
         int port = FreePorts.drawOne();
@@ -78,12 +82,12 @@ final class Pair implements AutoCloseable {
         ours.awaitReady(30);
     }
 
-    /** Whether there is no etcd any more to compare with: one that ends by itself says nothing about us. */
+    /** Returns whether etcd has exited, in which case a difference says nothing about Quorlite. */
     boolean etcdHasEnded() throws InterruptedException {
         return realEtcd.hasEnded();
     }
 
-    /** How etcd ended by itself. */
+    /** Describes how etcd exited. */
     String etcdEnding() throws IOException {
         return realEtcd.ending();
     }
@@ -96,7 +100,7 @@ final class Pair implements AutoCloseable {
         return ours;
     }
 
-    /** This store's, which is both's as long as they were told the same. */
+    /** Returns Quorlite's revision, which equals etcd's as long as both received the same requests. */
     long revision() {
         return store.revision();
     }
@@ -110,8 +114,8 @@ final class Pair implements AutoCloseable {
     }
 
     /**
-     * Takes the steps on both and returns the first difference with the steps that led to it, or an empty text. The
-     * stores begin without keys and leases, at whatever revision they are.
+     * Deletes all keys and leases, then runs the steps on both servers. Returns the first difference with the preceding
+     * steps, or an empty string if there is none.
      */
     String difference(List<Step> steps) throws InterruptedException {
         StringBuilder story = new StringBuilder();
@@ -138,7 +142,7 @@ final class Pair implements AutoCloseable {
                 if (lostByCompaction.contains(compaction.getRevision())) {
                     return "";
                 }
-                awaitCaughtUp(theirs, mine); // what a compaction overtakes is not heard
+                awaitCaughtUp(theirs, mine); // a compaction would drop events that a lagging watch has not received
             } else if (request instanceof LeaseGrantRequest grant) {
                 granted.add(grant.getID());
             }
@@ -154,10 +158,10 @@ final class Pair implements AutoCloseable {
             mine.awaitCreations();
         } else if (step instanceof Step.CancelWatch cancel) {
             story.append("cancel watch ").append(cancel.watchId()).append('\n');
-            awaitCaughtUp(theirs, mine); // what a cancellation overtakes is not heard
+            awaitCaughtUp(theirs, mine); // a cancellation would drop events that a lagging watch has not received
             theirs.cancel(cancel.watchId());
             mine.cancel(cancel.watchId());
-            // What was cancelled hears nothing of what is written next, so the cancellation must have arrived.
+            // Wait until both servers have processed the cancellation, so that the watch receives no later writes.
             theirs.create(marker());
             mine.create(marker());
             theirs.awaitCreations();
@@ -167,7 +171,8 @@ final class Pair implements AutoCloseable {
     }
 
     /**
-     * A watch of nothing that is ever written: its creation is answered behind everything sent on the stream before.
+     * Returns a watch on a key that is never written. Its creation response shows that all earlier requests on the
+     * stream were processed.
      */
     private static WatchCreateRequest marker() {
         return WatchCreateRequest.newBuilder().setKey(Steps.key("zz/marker")).build();
@@ -194,7 +199,7 @@ final class Pair implements AutoCloseable {
         return expected.equals(actual) ? "" : "etcd:\n" + expected + "\nquorlite:\n" + actual + "\n";
     }
 
-    /** The keys alive here, with the revisions that they have been since. */
+    /** Returns the create revision of each live key in Quorlite. */
     private Map<Bytes, Long> created() {
         return store.range(Op.Range.of(KeyRange.all()), ReadLevel.LINEARIZABLE).join().kvs().stream()
                 .collect(Collectors.toMap(KeyValue::key, KeyValue::createRevision));
@@ -235,7 +240,7 @@ final class Pair implements AutoCloseable {
             theirs.awaitCaughtUp(firstChange);
             mine.awaitCaughtUp(firstChange);
             if (!theirs.text().equals(mine.text())) {
-                // etcd tells those it looks at together in no order, and has told all of them before it looks again
+                // etcd serves the watches of one sync round in any order, but finishes them all before the next round.
                 theirs.awaitCaughtUp(firstChange);
                 mine.awaitCaughtUp(firstChange);
             }
@@ -243,10 +248,7 @@ final class Pair implements AutoCloseable {
         }
     }
 
-    /**
-     * Waits until both streams have said the same, as a watch may still be catching up; false if they do not come to
-     * it.
-     */
+    /** Waits until both transcripts are equal, because a watch may still be catching up. Returns false on timeout. */
     private static boolean settle(WatchTranscript theirs, WatchTranscript mine) throws InterruptedException {
         long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
         while (!theirs.text().equals(mine.text())) {

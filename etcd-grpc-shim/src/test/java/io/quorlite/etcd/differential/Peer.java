@@ -27,7 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** One of the two servers, through raw stubs: a request goes in, the answer or the refusal comes out as text. */
+/** A raw gRPC client of one of the two servers. It returns responses and errors as comparable text. */
 final class Peer implements AutoCloseable {
     private static final long CALL_SECONDS = 60;
 
@@ -53,7 +53,7 @@ final class Peer implements AutoCloseable {
         this.calls = calls;
     }
 
-    /** The same server for calls with a token. */
+    /** Returns a client of the same server that sends {@code token} with each call. */
     Peer with(String token) {
         Metadata headers = new Metadata();
         headers.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), token);
@@ -63,7 +63,11 @@ final class Peer implements AutoCloseable {
                 ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(headers)));
     }
 
-    /** @throws StatusRuntimeException if the server does not let the user in */
+    /**
+     * Authenticates and returns the token.
+     *
+     * @throws StatusRuntimeException if authentication fails
+     */
     String login(String user, String password) {
         return auth().authenticate(AuthenticateRequest.newBuilder()
                         .setName(user)
@@ -76,7 +80,7 @@ final class Peer implements AutoCloseable {
         return channel;
     }
 
-    /** The answer in a form that two servers can give alike. */
+    /** Sends a request, and returns the normalized response or the error as text. */
     String call(Message request) {
         try {
             return Normal.text(send(request));
@@ -85,7 +89,7 @@ final class Peer implements AutoCloseable {
         }
     }
 
-    /** The store's revision, by a read that changes nothing. */
+    /** Returns the store's current revision. */
     long revision() {
         return kv().range(RangeRequest.newBuilder().setKey(Steps.key("none")).build())
                 .getHeader()
@@ -114,8 +118,8 @@ final class Peer implements AutoCloseable {
                 calls, method, CallOptions.DEFAULT.withDeadlineAfter(CALL_SECONDS, SECONDS), request);
     }
 
-    /** The methods with one request and one answer, by the class of the request. */
-    @SuppressWarnings("unchecked") // requests go to the method that takes their class
+    /** Returns the unary methods by request class. */
+    @SuppressWarnings("unchecked") // each request is sent only to the method for its class
     private static Map<Class<?>, MethodDescriptor<Message, Message>> methods() {
         return Stream.of(
                         KVGrpc.getServiceDescriptor(),

@@ -30,7 +30,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Whatever is served under a name of etcd's has its type, labels and buckets there, too. */
+/** Every metric that Quorlite serves under an etcd name has the same type, labels and buckets as in etcd. */
 @RealTime
 @SafetyVerdict
 @SingleJdk
@@ -66,9 +66,9 @@ class SameMetricsTest {
         }
     }
 
-    /** Each step by itself, so that a difference names it. */
+    /** Compares after each step, so that a failure names the step. */
     @Test
-    void clientsCallsMoveTheSameCounters() throws Exception {
+    void clientCallsIncrementSameCountersAsEtcd() throws Exception {
         assumeTrue(RealEtcd.programs().isPresent(), RealEtcd.MISSING);
         try (Pair pair = new Pair(folder)) {
             for (Map.Entry<String, Consumer<ManagedChannel>> step : steps().entrySet()) {

@@ -4,10 +4,7 @@ import com.google.protobuf.Message;
 import io.quorlite.etcd.proto.rpc.WatchCreateRequest;
 import java.util.function.LongFunction;
 
-/**
- * One step of a sequence. Revisions depend on where the stores are when the step is taken, so a step is a function of
- * the current revision.
- */
+/** One step of a test sequence. Requests may refer to revisions, so they are functions of the current revision. */
 sealed interface Step {
     record Call(LongFunction<? extends Message> request) implements Step {}
 

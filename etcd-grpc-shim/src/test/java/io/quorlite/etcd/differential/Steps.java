@@ -15,7 +15,10 @@ import io.quorlite.etcd.proto.rpc.TxnRequest;
 import io.quorlite.etcd.proto.rpc.WatchCreateRequest;
 import java.util.Random;
 
-/** Draws steps: few keys that overlap, so that everything meets everything; every field, wrong values among them. */
+/**
+ * Generates random steps on a few overlapping keys, so that requests interact. It exercises every field, including
+ * invalid values.
+ */
 final class Steps {
     private static final String[] KEYS = {"a", "ab", "abc", "b", "ba", "c", "c/1", "c/2", "c/\u00ff", "d"};
     private static final ByteString ZERO = ByteString.copyFrom(new byte[] {0});
@@ -31,7 +34,7 @@ final class Steps {
         return ByteString.copyFromUtf8(text);
     }
 
-    /** What may come next. Everything random is drawn here; only revisions are left open. */
+    /** Returns a random step. All random choices are made here; only revisions are resolved later. */
     Step next() {
         int draw = random.nextInt(100);
         if (draw < 24) {
@@ -115,7 +118,7 @@ final class Steps {
                 .build();
     }
 
-    /** A range whose revisions are how far back they lie; {@link #at} makes them absolute. */
+    /** Returns a range request with relative revisions, which {@link #at} makes absolute. */
     private RangeRequest rangeBack() {
         ByteString from = oneKey();
         RangeRequest.Builder range = RangeRequest.newBuilder().setKey(from).setRangeEnd(end(from));
@@ -151,7 +154,10 @@ final class Steps {
         return new Step.Call(revision -> at(revision, back));
     }
 
-    /** 1 becomes the revision after next, 2 the next, 3 the current one, 4 the one before, and so on. */
+    /**
+     * Resolves relative revisions: 1 becomes {@code revision + 2}, 2 becomes {@code revision + 1}, 3 becomes
+     * {@code revision}, and so on.
+     */
     private static RangeRequest at(long revision, RangeRequest back) {
         RangeRequest.Builder range = back.toBuilder();
         range.setRevision(absolute(revision, back.getRevision()));
@@ -172,8 +178,10 @@ final class Steps {
     }
 
     /**
-     * @param deletes whether deletions may occur; then puts do not ignore value or lease, because etcd 3.5 panics on
-     *     such a put after the deletion of its key in the same transaction
+     * Returns a transaction with relative revisions.
+     *
+     * @param deletes whether it may contain deletes; its puts then do not ignore the value or lease, because etcd 3.5
+     *     panics on such a put after a delete of the key in the same transaction
      */
     private TxnRequest txnBack(int depth, boolean deletes) {
         TxnRequest.Builder txn = TxnRequest.newBuilder();
@@ -203,7 +211,7 @@ final class Steps {
         } else if (draw < 19) {
             op.setRequestPut(put(!deletes));
         }
-        return op.build(); // else one that asks for nothing
+        return op.build(); // if no branch matched, the operation is empty
     }
 
     private Compare compareBack() {

@@ -15,8 +15,7 @@ import java.util.function.LongFunction;
 import java.util.stream.Stream;
 
 /**
- * Draws calls of locks and elections. Each lease has names of its own, so that nobody waits; whether there is such a lease
- * is chance.
+ * Generates lock and election calls. Each lease uses its own names, so no call blocks. The lease may or may not exist.
  */
 final class TurnSteps {
     private static final int STEPS = 6;

@@ -17,17 +17,16 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One watch stream and what it said, watch by watch: created, each event, cancelled. How events are grouped into
- * responses while a watch catches up is the server's affair, and so is not part of it; that one revision is never split
- * is.
+ * A watch stream and a transcript of each of its watches: creation, events and cancellation. It ignores how a server
+ * batches events into responses, but records if a revision is split.
  */
 final class WatchTranscript implements AutoCloseable {
-    /** The watch that tells when everything before it has been delivered. */
+    /** The id of the sentinel watch, whose event shows that all earlier events were delivered. */
     private static final long LAST_WORD = 1_000;
 
     private static final String LAST_WORD_KEY = "zz/last-word";
 
-    /** From here on ids belong to watches that only show how far the server has come with the others. */
+    /** The first id of probe watches, which only measure the server's progress and are not compared. */
     private static final long FIRST_PROBE = LAST_WORD + 1;
 
     private final Map<Long, List<String>> said = new TreeMap<>();
@@ -81,11 +80,10 @@ final class WatchTranscript implements AutoCloseable {
     }
 
     /**
-     * Waits until watches that start in the past have been looked at: etcd does that ten times a second, with all of
-     * them together. One that is made now may be told before the others of its round are; of those of the round before,
-     * all have been told.
+     * Waits for one sync round of lagging watches. etcd syncs all of them together every 100 ms. On return, other
+     * watches of this round may still be pending, but those of the previous round are complete.
      *
-     * @param past a watch of a key that was changed at its start revision
+     * @param past a watch on a key that changed at the watch's start revision
      */
     synchronized void awaitCaughtUp(WatchCreateRequest past) throws InterruptedException {
         long probe = nextProbe++;
@@ -93,7 +91,7 @@ final class WatchTranscript implements AutoCloseable {
         await(() -> said.getOrDefault(probe, List.of()).size() > 1, "a watch of the past");
     }
 
-    /** Waits until a watch has heard what changed at {@code revision}. */
+    /** Waits until a watch has received the events of {@code revision}. */
     synchronized void awaitRevision(long watch, long revision) throws InterruptedException {
         await(() -> lastRevision.getOrDefault(watch, 0L) >= revision, "revision " + revision + " of watch " + watch);
     }
@@ -104,12 +102,12 @@ final class WatchTranscript implements AutoCloseable {
                 "the cancellation of watch " + watch);
     }
 
-    /** Waits until every creation was answered, so that what is written next is behind it on both servers. */
+    /** Waits for all creation responses, so that the next write follows the creations on both servers. */
     synchronized void awaitCreations() throws InterruptedException {
         await(() -> answeredCreations == creations, "answers to " + creations + " creations, not " + answeredCreations);
     }
 
-    /** Waits for the event of the last-word key. */
+    /** Waits for the sentinel watch's event. */
     synchronized void awaitLastWord() throws InterruptedException {
         await(() -> lastWord, "the last event");
     }
@@ -175,7 +173,7 @@ final class WatchTranscript implements AutoCloseable {
         }
     }
 
-    /** Cancels the call: one that is only half-closed goes on watching, on etcd and here. */
+    /** Cancels the call, because a half-closed stream keeps watching on both servers. */
     @Override
     public void close() {
         ((ClientCallStreamObserver<WatchRequest>) requests).cancel("the sequence is over", null);

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Draws what chance alone hardly ever brings together: a transaction that puts keys and deletes some of them again, a
- * compaction to just its revision, and watches from there.
+ * Generates a case that random steps rarely produce: a transaction that puts keys and deletes some of them, a
+ * compaction at exactly its revision, and watches from that revision.
  */
 final class WrittenTwice {
     private static final String[] KEYS = {"a", "ab", "b", "c/1", "c/2", "d"};
@@ -25,7 +25,7 @@ final class WrittenTwice {
         this.random = random;
     }
 
-    /** Steps that belong together. */
+    /** Returns the steps, which must run consecutively. */
     List<Step> steps() {
         List<Step> steps = new ArrayList<>();
         TxnRequest txn = txn();
@@ -36,7 +36,7 @@ final class WrittenTwice {
             steps.add(new Step.Call(revision -> put));
         }
         if (random.nextInt(4) == 0) {
-            steps.add(watch(later)); // caught up when the compaction comes
+            steps.add(watch(later)); // this watch catches up before the compaction
         }
         boolean physical = random.nextInt(4) != 0;
         steps.add(new Step.Call(revision -> CompactionRequest.newBuilder()
@@ -49,7 +49,9 @@ final class WrittenTwice {
         return steps;
     }
 
-    /** Only from an inner transaction may etcd be told to delete what was put: within one, each key is written once. */
+    /**
+     * Returns a transaction that puts and deletes the same keys. etcd allows that only in separate nested transactions.
+     */
     private TxnRequest txn() {
         TxnRequest.Builder puts = TxnRequest.newBuilder();
         TxnRequest.Builder deletions = TxnRequest.newBuilder();

@@ -1,2 +1,2 @@
-/** The same calls to this store and to a real etcd, every answer compared. */
+/** Differential tests, which send the same calls to Quorlite and to a real etcd and compare the responses. */
 package io.quorlite.etcd.differential;

@@ -30,7 +30,11 @@ public final class InProcessCommand {
         return SUPPORTED.contains(command);
     }
 
-    /** @param environment default values of options; a node that the command starts does not inherit these variables */
+    /**
+     * Runs a command to completion.
+     *
+     * @param environment default values of options; a node that the command starts does not inherit these variables
+     */
     public static Command run(Map<String, String> environment, String... arguments) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();

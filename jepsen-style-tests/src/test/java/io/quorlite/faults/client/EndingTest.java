@@ -17,7 +17,7 @@ class EndingTest {
     private static final StoreRequest READ = new StoreRequest.Range(KeyRange.single("k"));
 
     @Test
-    void aWriteWithoutAnAnswerMayHaveHappened() {
+    void writeWithoutResponseHasUnknownOutcome() {
         for (Status status : List.of(
                 Status.DEADLINE_EXCEEDED,
                 Status.CANCELLED,
@@ -33,7 +33,7 @@ class EndingTest {
     }
 
     @Test
-    void aWriteThatWasRefusedOrNeverSentDidNotHappen() {
+    void rejectedOrUnsentWriteHasFailed() {
         Status tooLarge = Status.INVALID_ARGUMENT.withDescription("etcdserver: request is too large");
         Status unreachable = Status.UNAVAILABLE.withDescription("io exception").withCause(new ConnectException());
 
@@ -44,7 +44,7 @@ class EndingTest {
     }
 
     @Test
-    void aReadHasNoEffectWhateverItEndsWith() {
+    void readWithoutResponseCountsAsFailed() {
         StoreRequest readOnly = new StoreRequest.Txn(List.of(), List.of(READ), List.of());
         StoreRequest writing = new StoreRequest.Txn(List.of(), List.of(READ), List.of(PUT));
         StatusRuntimeException late = new StatusRuntimeException(Status.DEADLINE_EXCEEDED);
@@ -58,7 +58,7 @@ class EndingTest {
     }
 
     @Test
-    void refusalsWithConditionsAreToldApart() {
+    void classifiesCompactedError() {
         StatusRuntimeException compacted = new StatusRuntimeException(
                 Status.OUT_OF_RANGE.withDescription("etcdserver: mvcc: required revision has been compacted"));
 

@@ -20,8 +20,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
 /**
- * Hosts of one cluster, each with an address of its own in a loopback network drawn by lot, on which all nodes use the usual ports. All that
- * runs on them is killed at the end, and what it wrote is removed. Not thread-safe.
+ * The simulated hosts of one cluster. Each has its own address in a random loopback network and uses the default ports.
+ * Closing the cluster kills all its processes and deletes its files. Not thread-safe.
  */
 public final class AgentCluster implements AutoCloseable {
     private final Path folder;
@@ -41,7 +41,11 @@ public final class AgentCluster implements AutoCloseable {
                 "127." + (10 + random.nextInt(200)) + "." + random.nextInt(250) + ".");
     }
 
-    /** A cluster of so many members, all of them healthy. */
+    /**
+     * Creates a healthy cluster of {@code size} members.
+     *
+     * @param init additional options of the {@code init} command
+     */
     public static AgentCluster of(int size, String... init) throws Exception {
         AgentCluster cluster = create();
         try {
@@ -56,7 +60,7 @@ public final class AgentCluster implements AutoCloseable {
         }
     }
 
-    /** The host with this number, from 1 on, with nothing on it at first. */
+    /** Returns the host with this 1-based number, and creates an empty one if necessary. */
     public AgentNode node(int number) {
         while (nodes.size() < number) {
             int next = nodes.size() + 1;
@@ -72,7 +76,7 @@ public final class AgentCluster implements AutoCloseable {
                 .orElseThrow();
     }
 
-    /** A host at another address. */
+    /** Adds a host with a given address. */
     AgentNode host(String name, String address) {
         AgentNode host = new AgentNode(folder, name, address, environment);
         nodes.add(host);
@@ -91,7 +95,7 @@ public final class AgentCluster implements AutoCloseable {
         return List.copyOf(nodes);
     }
 
-    /** The node that the running ones take for the leader, once they know one that runs. */
+    /** Waits until a running node reports a running leader, and returns that leader. */
     public AgentNode leader() throws InterruptedException {
         AtomicReference<AgentNode> found = new AtomicReference<>();
         Waiting.until("a leader", Duration.ofSeconds(60), () -> {
@@ -109,7 +113,7 @@ public final class AgentCluster implements AutoCloseable {
         return Objects.requireNonNull(found.get());
     }
 
-    /** Until all nodes have the same data. Who writes meanwhile is waited for in vain. */
+    /** Waits until all nodes have the same hash. Concurrent writes can make this time out. */
     @SafetyVerdict
     void awaitSameHash() throws InterruptedException {
         Waiting.until("the same state on all nodes", Duration.ofSeconds(60), () -> {
@@ -121,7 +125,7 @@ public final class AgentCluster implements AutoCloseable {
         });
     }
 
-    /** The last lines of each node's. */
+    /** Returns the last lines of each node's log. */
     String logs() throws IOException {
         StringBuilder all = new StringBuilder();
         for (AgentNode node : nodes) {
@@ -141,16 +145,16 @@ public final class AgentCluster implements AutoCloseable {
             try {
                 node.close();
             } catch (Exception e) {
-                failure = e; // the others must go nevertheless
+                failure = e; // close the other nodes anyway
             }
         }
-        // one that has not yet written who it is
+        // Kill nodes that have not yet written their pid file.
         List<ProcessHandle> left = ProcessHandle.allProcesses()
                 .filter(process -> process.info().commandLine().orElse("").contains(folder + "/"))
                 .toList();
         left.forEach(ProcessHandle::destroyForcibly);
         for (ProcessHandle process : left) {
-            process.onExit().get(30, TimeUnit.SECONDS); // it writes until then
+            process.onExit().get(30, TimeUnit.SECONDS); // the process may write files until it exits
         }
         try (Stream<Path> files = Files.walk(folder)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {

@@ -27,7 +27,10 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** A host with a data directory and an address, on which a user types the agent's commands. Not thread-safe. */
+/**
+ * A simulated host with a data directory and an address, on which tests run {@code node-agent} commands. Not
+ * thread-safe.
+ */
 public final class AgentNode implements AutoCloseable {
     static final int OK = 0;
     static final int NO_LEADER = 4;
@@ -71,7 +74,7 @@ public final class AgentNode implements AutoCloseable {
         return "https://" + address + ":2379";
     }
 
-    /** A variable for all commands from now on, and for the nodes they start. */
+    /** Sets an environment variable for all later commands and the nodes that they start. */
     void environment(String variable, String value) {
         environment.put(variable, value);
     }
@@ -91,7 +94,10 @@ public final class AgentNode implements AutoCloseable {
         return RunningCommand.start(launcher, folder, environment, withDirectory(arguments));
     }
 
-    /** Runs a command to its end: in this JVM if possible, and as a process if the host has environment variables of its own. */
+    /**
+     * Runs a command to completion: in this JVM if possible, and as a process if the host has its own environment
+     * variables.
+     */
     Command run(String... arguments) throws IOException, InterruptedException {
         boolean inProcess = !commandsAsProcesses && environment.isEmpty() && InProcessCommand.supports(arguments[0]);
         return inProcess ? query(arguments) : begin(arguments).await(COMMAND_SECONDS);
@@ -127,7 +133,7 @@ public final class AgentNode implements AutoCloseable {
         return with(more, "join", token, "--name", name, "--advertise", address);
     }
 
-    /** A token from {@code member}, and the join with it. */
+    /** Joins the cluster with a new token from {@code member}. */
     void joinBy(AgentNode member, String... more) throws Exception {
         ok(joining(member.token(), more));
     }
@@ -138,9 +144,13 @@ public final class AgentNode implements AutoCloseable {
         return all.toArray(String[]::new);
     }
 
-    // ---- what it says
+    // ---- status
 
-    /** @throws IOException if it does not answer, as when it begins or ends just now: who waits asks again */
+    /**
+     * Returns the JSON output of {@code status}.
+     *
+     * @throws IOException if the node does not respond, for example while it starts or stops; pollers retry
+     */
     JsonObject status() throws IOException, InterruptedException {
         Command done = query("status", "-o", "json");
         if (!done.out().startsWith("{")) {
@@ -149,7 +159,7 @@ public final class AgentNode implements AutoCloseable {
         return JsonParser.parseString(done.out()).getAsJsonObject();
     }
 
-    /** The role of each member by its name; {@code down} instead for one that is. */
+    /** Returns each member's role by name, or {@code down} for a member that is down. */
     Map<String, String> roles() throws IOException, InterruptedException {
         Map<String, String> roles = new TreeMap<>();
         for (JsonElement each : status().getAsJsonArray("members")) {
@@ -162,12 +172,12 @@ public final class AgentNode implements AutoCloseable {
         return roles;
     }
 
-    /** The names of the members, in the order of {@code members}. */
+    /** Returns the member names, as the {@code members} command lists them. */
     List<String> members() throws IOException, InterruptedException {
         return ok("members", "-o", "quiet").out().lines().toList();
     }
 
-    /** Its name; empty for none. */
+    /** Returns the leader's name, or an empty string if there is no leader. */
     String leader() throws IOException, InterruptedException {
         JsonElement leader = status().get("leader");
         return leader == null || leader.isJsonNull() ? "" : leader.getAsString();
@@ -180,7 +190,7 @@ public final class AgentNode implements AutoCloseable {
                 () -> query("status", "-o", "quiet").exitCode() == exitCode);
     }
 
-    // ---- its process
+    // ---- process
 
     Optional<ProcessHandle> process() throws IOException {
         Path pid = directory().resolve("run").resolve("pid");
@@ -195,18 +205,18 @@ public final class AgentNode implements AutoCloseable {
                         .filter(this::isNode);
     }
 
-    /** Whether its process was started by this launcher. */
+    /** Returns whether the node's process was started by this launcher. */
     boolean runs(Path launcher) throws IOException {
         String line = process().flatMap(process -> process.info().commandLine()).orElse("");
         return line.contains("-Dnode.agent.launcher=" + launcher + " ");
     }
 
-    /** The number that a killed node left behind may be another process's by now. */
+    /** Returns whether the process is this node. A killed node's pid may have been reused. */
     private boolean isNode(ProcessHandle process) {
         return process.info().commandLine().orElse("").contains(directory().toString());
     }
 
-    /** {@code kill -9}. Returns when the process is gone. */
+    /** Kills the node with {@code SIGKILL} and waits until it has exited. */
     public void kill() throws Exception {
         Optional<ProcessHandle> running = process();
         if (running.isPresent()) {
@@ -215,7 +225,7 @@ public final class AgentNode implements AutoCloseable {
         }
     }
 
-    /** The end of what it has logged. */
+    /** Returns the last 30 lines of the node's log. */
     String log() throws IOException {
         Path log = directory().resolve("node.log");
         if (!Files.exists(log)) {
@@ -226,23 +236,23 @@ public final class AgentNode implements AutoCloseable {
                 + String.join("\n", lines.subList(Math.max(0, lines.size() - 30), lines.size()));
     }
 
-    // ---- its etcd API
+    // ---- etcd API
 
-    /** With the client certificate that it has now. */
+    /** Returns a cached channel, created with the node's client certificate on first use. */
     ManagedChannel channel() throws IOException {
         if (channel == null) {
             channel = EtcdClients.channel(address, 2379, directory().resolve("pki"), "client");
         }
-        channel.resetConnectBackoff(); // a test wants to know at once that it is there again
+        channel.resetConnectBackoff(); // reach a restarted node immediately
         return channel;
     }
 
-    /** All keys that it has, with what they were last written at, as it has them itself. */
+    /** Returns the modification revision of every key, from a serializable read on this node. */
     Map<String, Long> stored() throws IOException {
         return EtcdClients.modRevisions(channel());
     }
 
-    /** Until it has all of {@code acknowledged}, which is to say: has replicated it. */
+    /** Waits until this node has replicated all keys of {@code acknowledged}. */
     @SafetyVerdict
     void awaitHas(Map<String, Long> acknowledged) throws Exception {
         Map<String, Long> lost = new LinkedHashMap<>();
@@ -262,7 +272,7 @@ public final class AgentNode implements AutoCloseable {
         }
     }
 
-    /** Of all that clients wrote, at the newest revision that it has. */
+    /** Returns the node's key space hash at its latest revision. */
     int hash() throws IOException {
         return MaintenanceGrpc.newBlockingStub(channel())
                 .withDeadlineAfter(10, TimeUnit.SECONDS)

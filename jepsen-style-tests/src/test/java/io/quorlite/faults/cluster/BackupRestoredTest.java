@@ -22,7 +22,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** All nodes are lost, and a user has a file that was taken while they were written to. */
+/** Restores a cluster that lost all nodes from a backup that was taken under write load. */
 @Full
 @RealTime
 @SafetyVerdict
@@ -31,7 +31,7 @@ class BackupRestoredTest {
     private static final int CORRUPTION = 11;
 
     @Test
-    void threeNodesAreLostAndThreeHaveTheDataAgain() throws Exception {
+    void restoresThreeNodeClusterAfterLosingAllNodes() throws Exception {
         try (AgentCluster cluster = AgentCluster.of(3)) {
             AgentNode n1 = cluster.node(1);
             Path backup = cluster.folder().resolve("backup.db");
@@ -80,7 +80,7 @@ class BackupRestoredTest {
         }
     }
 
-    /** Back to the backup, with the settings that the node has. */
+    /** Restores the backup over existing data, which is moved aside. The node keeps its settings. */
     private static void dataThatIsThereIsMovedAside(AgentCluster cluster, Path backup, Map<String, Long> stored)
             throws Exception {
         AgentNode n1 = cluster.node(1);

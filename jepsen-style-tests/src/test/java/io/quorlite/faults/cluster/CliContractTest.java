@@ -17,7 +17,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What programs rely on: every command's JSON says what kind of thing it is, and a running node takes new settings. */
+/**
+ * The CLI contract for scripts: every command's JSON output has a {@code kind}, and a running node applies new
+ * settings.
+ */
 @Full
 @RealTime
 class CliContractTest {
@@ -36,7 +39,7 @@ class CliContractTest {
     }
 
     @Test
-    void everyCommandsJsonSaysWhatItIs() throws Exception {
+    void everyCommandsJsonOutputHasKindAndApiVersion() throws Exception {
         is("NewCluster", 0, "init", "--name", "n1", "--advertise", n1.address());
         whatIsAsked();
         whatIsDone();
@@ -128,7 +131,7 @@ class CliContractTest {
         }
     }
 
-    /** A process that is started with a signal ignored cannot take it, in the JVM as in a shell. */
+    /** Returns whether the node inherited an ignored SIGHUP, for which the JVM cannot install a handler. */
     private boolean ignoresHangUps() throws Exception {
         Path status = Path.of("/proc", String.valueOf(n1.process().orElseThrow().pid()), "status");
         String ignored = Files.readAllLines(status).stream()
@@ -178,7 +181,7 @@ class CliContractTest {
         return result;
     }
 
-    /** The last line of what it says, where the result is. */
+    /** Runs a command and parses its last output line, which holds the result. */
     private JsonObject kind(int exitCode, String... command) throws Exception {
         Command done = n1.exits(exitCode, json(command));
         assertThat(done.out().lines().toList()).as(String.join(" ", command)).isNotEmpty();

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code node-agent demo} as a person has it, in a terminal, and its end when nobody could tell it to end. */
+/** Runs {@code node-agent demo} interactively in a terminal, and checks that it cleans up even if it is killed. */
 @Full
 @RealTime
 @SafetyVerdict
@@ -45,7 +45,8 @@ class DemoTest {
                 .redirectErrorStream(true)
                 .redirectOutput(folder.resolve("output").toFile());
         builder.environment().put("TERM", "xterm");
-        Path settings = Files.writeString(folder.resolve("config.yaml"), "tls.mode: auto\n"); // of a real node
+        // a real node's settings, which the demo must ignore
+        Path settings = Files.writeString(folder.resolve("config.yaml"), "tls.mode: auto\n");
         builder.environment().put("NODE_AGENT_CONFIG", settings.toString());
         return builder.start();
     }
@@ -66,7 +67,7 @@ class DemoTest {
         }
     }
 
-    /** To be called while all three nodes run. */
+    /** Records the demo's processes and directory. Call it while all three nodes run. */
     private void remember(Process demo) {
         processes = demo.descendants().toList();
         String lines = processes.stream()
@@ -86,7 +87,7 @@ class DemoTest {
     }
 
     @Test
-    void keysKillTheLeaderAndBringItBack() throws Exception {
+    void keyPressesKillAndRestartLeader() throws Exception {
         assumeTrue(Commands.has("script"), "no script, of util-linux, to make a terminal with");
         Process terminal = start("script", "-qfec", "'" + Launcher.path() + "' demo", "/dev/null");
         try (OutputStream keys = terminal.getOutputStream()) {
@@ -113,7 +114,7 @@ class DemoTest {
     }
 
     @Test
-    void nothingIsLeftOfOneThatWasKilled() throws Exception {
+    void killedDemoLeavesNoProcessesOrFiles() throws Exception {
         Process demo = start(Launcher.path().toString(), "demo", "--for", "1h");
         try {
             awaitText("ask them");

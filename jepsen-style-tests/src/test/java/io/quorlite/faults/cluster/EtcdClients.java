@@ -24,14 +24,18 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** The etcd API of nodes with mutual TLS, as a client of the cluster reaches it. Nothing is retried. */
+/** Helpers for calling a node's etcd API over mutual TLS, without retries. */
 final class EtcdClients {
     private static final long CALL_SECONDS = 10;
     static final ByteString EVERYTHING = ByteString.copyFrom(new byte[] {0});
 
     private EtcdClients() {}
 
-    /** @param who whose certificate in {@code pki} is shown: client, admin or node */
+    /**
+     * Opens a channel.
+     *
+     * @param who the certificate in {@code pki} to present: client, admin or node
+     */
     static ManagedChannel channel(String host, int port, Path pki, String who) throws IOException {
         Credentials credentials = matchingCredentials(pki, who);
         return NettyChannelBuilder.forAddress(host, port)
@@ -86,7 +90,7 @@ final class EtcdClients {
         return put(channel, key, ByteString.copyFromUtf8(value));
     }
 
-    /** Of all keys, as the asked node has them itself. */
+    /** Returns the modification revision of every key, from a serializable read. */
     static Map<String, Long> modRevisions(ManagedChannel channel) {
         Map<String, Long> found = new TreeMap<>();
         for (KeyValue kv : KVGrpc.newBlockingStub(channel)

@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * What etcd's public alert rules and Grafana dashboard ask Prometheus for. The expressions are those of {@code contrib/mixin} in
- * https://github.com/etcd-io/etcd (Apache License 2.0, The etcd Authors).
+ * The Prometheus queries of etcd's public alert rules and Grafana dashboard. The expressions are those of
+ * {@code contrib/mixin} in https://github.com/etcd-io/etcd (Apache License 2.0, The etcd Authors).
  */
 final class EtcdMixin {
     private static final String JOB = "{JOB}";
@@ -24,11 +24,11 @@ final class EtcdMixin {
     /**
      * An alert rule.
      *
-     * @param query what has data also where nothing is wrong
+     * @param query a subexpression that returns data even for a healthy cluster
      * @param rule the whole expression
      */
     private record Alert(String name, String query, String rule) {
-        /** One that compares what it asks for with a limit. */
+        /** Creates an alert that compares a query with a threshold. */
         static Alert beyond(String name, String query, String limit) {
             return new Alert(name, query, "(" + query + ") " + limit);
         }
@@ -83,8 +83,8 @@ final class EtcdMixin {
                     "< 0.5 and etcd_mvcc_db_total_size_in_use_in_bytes{JOB} > 104857600"));
 
     /**
-     * Each series of a call, so that all methods and codes are spelled as those who ask know them. The health protocol's list of services is
-     * not served.
+     * A query of all gRPC series, to check that method and code labels are spelled as in etcd. It excludes the health
+     * service's {@code List}, which Quorlite does not serve.
      */
     private static final String CALLS =
             "count by (__name__, grpc_service, grpc_method, grpc_type, grpc_code) ({JOB, __name__=~\"grpc_server_.*_total\", grpc_method!=\"List\"})";
@@ -118,14 +118,14 @@ final class EtcdMixin {
         return "sum(grpc_server_started_total" + streams + ") - sum(grpc_server_handled_total" + streams + ")";
     }
 
-    /** All that has data where nothing is wrong, of one job. */
+    /** Returns the queries for one job that must return data for a healthy cluster. */
     static List<String> queries(String job) {
         return Stream.concat(ALERTS.stream().map(Alert::query), PANELS.stream())
                 .map(query -> of("job=\"" + job + "\"", query))
                 .toList();
     }
 
-    /** What has data once a member could not be reached, of one job. */
+    /** Returns the query for one job that returns data after a member was unreachable. */
     static String sentFailures(String job) {
         return of("job=\"" + job + "\"", SENT_FAILURES);
     }
@@ -134,7 +134,10 @@ final class EtcdMixin {
         return query.replace(JOB, "{" + selector + "}").replace("{JOB, ", "{" + selector + ", ");
     }
 
-    /** A file of rules, as etcd's is: for all jobs that have etcd in their name. JSON is YAML. */
+    /**
+     * Returns a rule file that, like etcd's, matches all jobs with "etcd" in their name. It is JSON, which is valid
+     * YAML.
+     */
     static String rules() {
         List<Map<String, String>> rules = ALERTS.stream()
                 .map(alert ->

@@ -12,7 +12,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** etcd's own client, where it is installed. */
+/** Runs {@code etcdctl}, if it is installed. */
 final class Etcdctl {
     private static final Optional<Path> PROGRAM = Stream.of(
                     Path.of(Objects.requireNonNullElse(System.getenv("QUORLITE_ETCD_BIN"), "")),
@@ -27,7 +27,7 @@ final class Etcdctl {
         return PROGRAM.isPresent();
     }
 
-    /** With the client certificate of {@code node}, at its TCP port; returns what it prints. */
+    /** Runs etcdctl against the TCP port of {@code node} with its client certificate, and returns the output. */
     static String run(AgentNode node, String... arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(
                 PROGRAM.orElseThrow().toString(),

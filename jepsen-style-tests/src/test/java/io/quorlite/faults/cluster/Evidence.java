@@ -7,13 +7,19 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** What is kept of a cluster that does not do what it should: each node's log, threads, and what it says of the others; and the logs beside them. */
+/**
+ * Saves diagnostics of a failed cluster test: each node's log, thread dumps and status, and other logs in the cluster's
+ * folder.
+ */
 public final class Evidence {
-    private static final int DUMPS = 2; // who stands still is who is the same in both
+    private static final int DUMPS = 2; // a stuck thread looks the same in both dumps
 
     private Evidence() {}
 
-    /** Does something with a cluster; where it fails, what is left to see of the cluster is kept below {@code target/evidence}. */
+    /**
+     * A test action on a cluster. If it fails in {@link Evidence#keptOf}, diagnostics are saved below
+     * {@code target/evidence}.
+     */
     public interface Trial {
         void run() throws Exception;
     }
@@ -31,7 +37,7 @@ public final class Evidence {
         }
     }
 
-    /** Returns the folder that has it. */
+    /** Saves the diagnostics and returns their folder. */
     public static Path keep(AgentCluster cluster) throws IOException, InterruptedException {
         Path all = Files.createDirectories(Path.of("target", "evidence").toAbsolutePath());
         Path kept = Files.createTempDirectory(all, "cluster");
@@ -52,7 +58,7 @@ public final class Evidence {
             String state = process.isPresent() ? node.run("status").all() : "not running";
             Files.writeString(kept.resolve(node.name() + "-status.txt"), state);
         }
-        // of other programs
+        // logs of other programs
         try (Stream<Path> files = Files.list(cluster.folder())) {
             for (Path log :
                     files.filter(file -> file.toString().endsWith(".log")).toList()) {

@@ -25,8 +25,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Nodes that were off past the end of their certificates: all clocks go on by so much while they are. The steps build on each other:
- * one node of three, all three, one that was removed meanwhile, and clocks that were wrong all the time.
+ * Nodes whose certificates expire while they are stopped, simulated by advancing all clocks. The steps build on each
+ * other: one node of three, all three, a node that was removed meanwhile, and clocks that are set back to the real
+ * time.
  */
 @Full
 @RealTime
@@ -34,7 +35,7 @@ class ExpiredCertificatesTest {
     private static final Duration LIFE = Duration.ofDays(90);
     private static final Duration LONGER = Duration.ofDays(100);
     private static final Duration LIMIT = Duration.ofSeconds(60);
-    private static final String PATIENCE = "110s"; // how long a start takes is another test's affair
+    private static final String PATIENCE = "110s"; // generous: startup time is tested elsewhere
 
     private final List<WallClock> clocks = new ArrayList<>();
     private OwnAuthority authority;
@@ -113,7 +114,10 @@ class ExpiredCertificatesTest {
         }
     }
 
-    /** At a node that waits for a leader. */
+    /**
+     * Checks that a node without a leader accepts only current members' expired certificates, and only on the peer
+     * port.
+     */
     private void onlyMembersAreLetIn(Credentials replaced) throws Exception {
         LeafIdentity n3 = identity(cluster.node(3));
         PortProbe probe = new PortProbe(cluster.node(1).address(), identity(cluster.node(1)));
@@ -158,7 +162,7 @@ class ExpiredCertificatesTest {
         assertThat(cluster.node(1).members()).containsExactly("n1", "n2");
     }
 
-    /** Certificates that begin in most of a year. */
+    /** Resets the clocks, so that the certificates become valid only in most of a year. */
     private void nodesWhoseClocksWereWrongMeetWhenTheyAreRight() throws Exception {
         for (AgentNode node : cluster.nodes(1, 2)) {
             node.kill();
@@ -180,7 +184,7 @@ class ExpiredCertificatesTest {
         clocks.forEach(clock -> clock.set(passed, 1));
     }
 
-    /** As they would have by themselves, had they had the time. */
+    /** Renews the certificates, as the nodes would have done automatically if time had passed normally. */
     private static void renewed(List<AgentNode> nodes) throws Exception {
         for (AgentNode node : nodes) {
             node.ok("certs", "renew");
@@ -195,7 +199,7 @@ class ExpiredCertificatesTest {
         assertThat(outcome.letIn()).as(outcome.answer()).isFalse();
     }
 
-    /** Its own, and the one that it keeps for clients, which follows. */
+    /** Waits until the node certificate is valid, and then the client certificate, which is renewed after it. */
     private void hasAGoodCertificate(AgentNode node) throws Exception {
         for (String each : List.of("node.crt", "client.crt")) {
             Waiting.until(node.name() + "'s new " + each, LIMIT, () -> {

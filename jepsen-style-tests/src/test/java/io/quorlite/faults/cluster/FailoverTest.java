@@ -9,24 +9,24 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Three nodes under load: each is restarted in order, then the leader is killed again and again. */
+/** Three nodes under load go through a rolling restart, and then through repeated kills of the leader. */
 @Full
 @RealTime
 class FailoverTest {
     private static final int KILLS = Integer.getInteger("failover.kills", Effort.of(3));
     private static final int WRITES = Effort.of(200);
 
-    /** What a hand-over may cost on a machine that has time for it. */
+    /** The longest allowed pause in writes during a leadership transfer, on a machine that is not busy. */
     private static final long HAND_OVER_MILLIS_MAX = 500;
 
-    /** What a machine was busy with at one hand-over it is not busy with at the next ones, too. */
+    /** The attempts per node. A load spike is unlikely to delay several leadership transfers in a row. */
     private static final int STOPS_MAX = 3;
 
-    /** Where writes pause for this long with nothing going on, pauses say nothing of what is tested. */
+    /** If writes pause for longer than this without any fault, the machine is too busy for timing assertions. */
     private static final long BUSY_MILLIS = 150;
 
     @Test
-    void writesGoOnThroughRollingRestartsAndLostLeaders() throws Exception {
+    void writesContinueThroughRollingRestartsAndLeaderKills() throws Exception {
         try (AgentCluster cluster = AgentCluster.of(3)) {
             List<AgentNode> all = cluster.nodes(1, 2, 3);
             Evidence.keptOf(cluster, () -> {
@@ -91,7 +91,10 @@ class FailoverTest {
         System.out.println("leader killed: pauses of writes, ms: " + pauses);
     }
 
-    /** The longest time without an acknowledged write, from {@code action} to some writes after it. */
+    /**
+     * Runs {@code action}, waits for further writes, and returns the longest gap between acknowledgements in
+     * milliseconds.
+     */
     private static long pauseOf(SteadyWrites writes, Evidence.Trial action) throws Exception {
         writes.takeLongestPauseMillis();
         action.run();

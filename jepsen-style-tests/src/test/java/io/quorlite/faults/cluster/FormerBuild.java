@@ -11,8 +11,8 @@ import java.time.Duration;
 import java.util.Objects;
 
 /**
- * The node agent of release 0.2, as {@code .ci/build-former} builds it from this repository's history; or another one, in the
- * folder named by {@code QUORLITE_FORMER}.
+ * The {@code node-agent} of release 0.2, which {@code .ci/build-former} builds from this repository's history.
+ * {@code QUORLITE_FORMER} can name the folder of another build.
  */
 final class FormerBuild {
     private static final Path FOLDER =
@@ -26,7 +26,7 @@ final class FormerBuild {
         this.launcher = launcher;
     }
 
-    /** Waits for one that is being built. Where there is none, the test is skipped and says why. */
+    /** Returns the build, and waits if it is in progress. Skips the test if there is none. */
     static FormerBuild get() throws InterruptedException, IOException {
         Path launcher =
                 FOLDER.resolve("node-agent/bin/node-agent").toAbsolutePath().normalize();
@@ -44,7 +44,7 @@ final class FormerBuild {
         return launcher;
     }
 
-    /** A command of that release, which must succeed. The node that it starts is of that release, too. */
+    /** Runs a command of the former release, which must succeed. A node that it starts also runs that release. */
     void ok(AgentNode node, String... arguments) throws IOException, InterruptedException {
         Command done = node.begin(launcher, arguments).await(COMMAND_SECONDS);
         done.expect(AgentNode.OK, "release 0.2: " + String.join(" ", arguments) + node.log());

@@ -32,7 +32,7 @@ class FormerReleaseTest {
         try (AgentCluster cluster = AgentCluster.create()) {
             AgentNode n1 = cluster.node(1);
             for (AgentNode node : cluster.nodes(1, 2, 3, 4, 5)) {
-                // newcomers are sent the database, as the log does not reach back so far
+                // Keep the log short, so that joining members need a snapshot.
                 node.environment("NODE_AGENT_SNAPSHOT_ENTRIES", "100");
                 node.environment("NODE_AGENT_LOG_TAIL_ENTRIES", "50");
             }
@@ -74,7 +74,7 @@ class FormerReleaseTest {
         assertThat(older.ok("upgrade").out()).contains("All nodes run an older version", "node-agent upgrade check");
     }
 
-    /** Whoever leads sends the newcomer its copy of the database. */
+    /** Joins an old node to a new leader and a new node to an old leader. Each must install a snapshot. */
     private static void membersOfBothAreOneCluster(FormerBuild former, AgentCluster cluster) throws Exception {
         AgentNode n1 = cluster.node(1);
         AgentNode n4 = cluster.node(4);
@@ -87,7 +87,7 @@ class FormerReleaseTest {
         former.ok(n4, n4.joining(n1.token()));
         cluster.node(2).ok("certs", "renew");
 
-        former.ok(n1, "restart"); // all are old again, whoever leads
+        former.ok(n1, "restart"); // now every possible leader runs the old release
         n5.joinBy(n1);
         n5.ok("certs", "renew");
         n5.ok("sql", "app", "-c", "INSERT INTO step VALUES (2)");
@@ -125,7 +125,7 @@ class FormerReleaseTest {
         assertThat(upgrade.err()).contains("serves again with version 0.2");
     }
 
-    /** The former program goes on with what this one has written. */
+    /** Upgrades one node and rolls it back. The old binary must continue with the data that the new one wrote. */
     private static void oneIsUpgradedAndGoesBack(FormerBuild former, AgentNode node) throws Exception {
         changes(node.begin("upgrade", "run"));
         assertThat(node.runs(Launcher.path())).isTrue();
@@ -139,7 +139,7 @@ class FormerReleaseTest {
         done.expect(AgentNode.OK, "upgrade");
     }
 
-    /** Neither by the command for it, nor by whoever starts the former program all the same. */
+    /** Checks that after finalization both {@code upgrade rollback} and a direct start of the old binary fail. */
     private static void thereIsNoWayBack(FormerBuild former, AgentNode node) throws Exception {
         assertThat(node.exits(VERSION_SKEW, "upgrade", "rollback").err()).contains("no way back");
         node.ok("stop");
@@ -149,7 +149,7 @@ class FormerReleaseTest {
         node.ok("start");
     }
 
-    /** Typed on all hosts without waiting for one another. */
+    /** Starts the upgrade on all hosts concurrently. */
     private static void allAreUpgradedAtOnce(List<AgentNode> nodes) throws Exception {
         List<RunningCommand> upgrades = new ArrayList<>();
         for (AgentNode node : nodes) {

@@ -14,7 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** From nothing to high availability and back, with the commands a user types. */
+/** Builds a highly available cluster from scratch and operates it, using only CLI commands. */
 @Full
 @RealTime
 @SafetyVerdict
@@ -23,11 +23,11 @@ class GoldenPathTest {
     private static final int CONFLICT = 9;
     private static final int DEGRADED = 12;
 
-    /** Three times what is promised of a machine with nothing else to do. */
+    /** Three times the time that is promised for an idle machine. */
     private static final Duration THREE_NODES_MAX = Duration.ofMinutes(3);
 
     @Test
-    void threeNodesFromNothingThatLoseOneAndGetItBack() throws Exception {
+    void buildsThreeNodeClusterThenLosesAndRegainsNode() throws Exception {
         try (AgentCluster cluster = AgentCluster.create()) {
             cluster.nodes(1, 2, 3).forEach(AgentNode::runCommandsAsProcesses);
             grow(cluster);
@@ -57,7 +57,7 @@ class GoldenPathTest {
                         "promoted to voter",
                         "HA: no (2 voters tolerate 0 failures). Add one more node.");
         assertThat(n1.ok("status").out()).contains("WARNING: 2 voters tolerate 0 failures");
-        // any member gives tokens, and honours them
+        // Any member can issue and accept tokens.
         Command third =
                 cluster.node(3).ok(cluster.node(3).joining(cluster.node(2).token(), "-o", "json"));
         assertThat(third.out().lines())
@@ -75,7 +75,7 @@ class GoldenPathTest {
         assertThat(cluster.node(3).ok("status", "-o", "json").out()).contains("\"ha\":true", "\"faultTolerance\":1");
     }
 
-    /** The leader last, and it leads on. */
+    /** Defragments the cluster. The leader goes last and keeps its leadership. */
     private static void giveRoomBack(AgentCluster cluster) throws Exception {
         AgentNode leader = cluster.leader();
         long term = leader.status().get("term").getAsLong();
@@ -110,7 +110,7 @@ class GoldenPathTest {
                 .isEqualTo("ha\n");
     }
 
-    /** On a host that has no node, with an operator's certificate. */
+    /** Drains a node from a host without a node, using an admin certificate. */
     private static void drainOneFromElsewhere(AgentCluster cluster) throws Exception {
         AgentNode n1 = cluster.node(1);
         AgentNode elsewhere = cluster.node(4);

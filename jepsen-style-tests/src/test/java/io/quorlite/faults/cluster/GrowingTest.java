@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** A node that was run in plain text on a loopback address becomes a secured cluster of three. */
+/** A plaintext node on a loopback address grows into a three-node TLS cluster. */
 @Full
 @RealTime
 @SafetyVerdict
@@ -26,7 +26,7 @@ class GrowingTest {
     private static final int KEYS = 200;
 
     @Test
-    void aPlainDirectoryKeepsItsDataAndEveryNodeServesIt() throws Exception {
+    void plaintextNodeKeepsDataWhenGrownIntoTlsCluster() throws Exception {
         try (AgentCluster cluster = AgentCluster.create()) {
             Map<String, Long> written = runPlain(cluster);
 
@@ -47,7 +47,7 @@ class GrowingTest {
         }
     }
 
-    /** As the page on commands has it: etcd's tool adds the member, which then joins like any other. Returns its id. */
+    /** Adds a member with etcdctl before it joins, as the manual describes, and returns its id. */
     private static String expect(AgentNode newcomer, AgentNode member) throws Exception {
         String peer = "--peer-urls=https://" + newcomer.address() + ":2380";
         String added = Etcdctl.run(member, "member", "add", newcomer.name(), peer);

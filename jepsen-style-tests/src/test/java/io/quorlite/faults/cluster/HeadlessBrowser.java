@@ -21,7 +21,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** A Chromium without a window, and one page in it, driven as its developer tools do. It knows no host but this one. Not thread-safe. */
+/**
+ * A headless Chromium with one page, controlled through the DevTools protocol. It can reach only 127.0.0.1. Not
+ * thread-safe.
+ */
 final class HeadlessBrowser implements AutoCloseable {
     static final String PROGRAM = "chromium";
     private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -38,12 +41,16 @@ final class HeadlessBrowser implements AutoCloseable {
         this.answers = answers;
     }
 
-    /** @param folder for its profile, of its own */
+    /**
+     * Starts the browser.
+     *
+     * @param folder a dedicated folder for its profile
+     */
     static HeadlessBrowser start(Path folder) throws Exception {
         ProcessBuilder builder = new ProcessBuilder(
                         PROGRAM,
                         "--headless=new",
-                        "--no-sandbox", // as root, and in containers
+                        "--no-sandbox", // required as root and in containers
                         "--disable-gpu",
                         "--disable-dev-shm-usage",
                         "--no-first-run",
@@ -60,7 +67,7 @@ final class HeadlessBrowser implements AutoCloseable {
         builder.environment().put("TMPDIR", folder.toString());
         Process process = builder.start();
         try {
-            Path port = folder.resolve("DevToolsActivePort"); // the port, and the path of its socket
+            Path port = folder.resolve("DevToolsActivePort"); // contains the port and the WebSocket path
             Waiting.until(
                     PROGRAM + " to run", LIMIT, () -> Files.readAllLines(port).size() == 2);
             Answers answers = new Answers();
@@ -93,7 +100,7 @@ final class HeadlessBrowser implements AutoCloseable {
         call("Page.navigate", Map.of("url", address));
     }
 
-    /** What a person reads on the page. */
+    /** Returns the page's visible text. */
     String text() throws Exception {
         return evaluate("document.body.innerText");
     }
@@ -115,17 +122,17 @@ final class HeadlessBrowser implements AutoCloseable {
         }
     }
 
-    /** What the page's scripts, or the browser about it, complained of. */
+    /** Returns the errors and warnings from the page's scripts and from the browser. */
     List<String> errors() {
         return answers.errors;
     }
 
-    /** All addresses that were asked for. */
+    /** Returns all URLs that the page requested. */
     List<String> requests() {
         return answers.requests;
     }
 
-    /** How it looks in a window of that width, down to its end. */
+    /** Saves a full-page screenshot at the given window width. */
     void picture(Path file, int width, boolean dark) throws Exception {
         call(
                 "Emulation.setEmulatedMedia",
@@ -174,7 +181,7 @@ final class HeadlessBrowser implements AutoCloseable {
         process.destroyForcibly();
         parts.forEach(ProcessHandle::destroyForcibly);
         process.waitFor();
-        Waiting.until( // they write to the profile until then
+        Waiting.until( // child processes write to the profile until they exit
                 "the browser's end", LIMIT, () -> parts.stream().noneMatch(ProcessHandle::isAlive));
     }
 
@@ -213,7 +220,7 @@ final class HeadlessBrowser implements AutoCloseable {
                 case "Runtime.consoleAPICalled" -> addIfBad(parameters, parameters.get("type"));
                 case "Log.entryAdded" ->
                     addIfBad(parameters, parameters.getAsJsonObject("entry").get("level"));
-                default -> {} // of no interest here
+                default -> {} // other events are irrelevant
             }
         }
 

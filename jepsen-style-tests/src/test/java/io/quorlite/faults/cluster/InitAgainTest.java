@@ -13,14 +13,17 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** {@code init} that failed after it had made certificates, and again with another authority: the last one asked for signs. */
+/**
+ * Retries {@code init} with a different CA after a failure that had already created certificates. The last attempt's CA
+ * must be used.
+ */
 @Full
 @RealTime
 class InitAgainTest {
-    private static final String PATIENCE = "110s"; // how long a start takes is another test's affair
+    private static final String PATIENCE = "110s"; // generous: startup time is tested elsewhere
 
     @Test
-    void theAuthorityIsThatOfTheLastAttemptAndNoGivenKeyStays() throws Exception {
+    void retriedInitUsesLastCaAndLeavesNoPlaintextCaKey() throws Exception {
         try (AgentCluster cluster = AgentCluster.create()) {
             OwnAuthority company = OwnAuthority.belowARoot();
             Path certificate = Files.writeString(cluster.folder().resolve("company.crt"), company.certificatePem());
@@ -43,7 +46,7 @@ class InitAgainTest {
         }
     }
 
-    /** Something stands where its socket is to be, which it finds out late. */
+    /** Makes {@code init} fail late by blocking its socket path, and checks that no private key remains. */
     private static void failsAndLeavesNothing(AgentNode node, String... more) throws Exception {
         Path inTheWay = node.directory().resolve("run/etcd.sock/something");
         Files.createDirectories(inTheWay);

@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The other tests join over IPv4; here one member is known by an IPv6 address, one by a name. */
+/** Joins with an IPv6 address and with a host name. The other tests use IPv4. */
 @Full
 @RealTime
 class JoinAddressesTest {
@@ -40,7 +40,10 @@ class JoinAddressesTest {
         return NetworkInterface.getByInetAddress(InetAddress.getByName("::1")) != null;
     }
 
-    /** Ports of its own: a name stands for all addresses, on which others may have the usual ones. */
+    /**
+     * Adds free ports to the command, because a host name binds all addresses, on which other nodes may use the default
+     * ports.
+     */
     private static String[] at(AgentNode node, String host, String... command) throws Exception {
         List<Integer> ports = FreePorts.draw(3);
         List<String> all = new ArrayList<>(List.of(command));

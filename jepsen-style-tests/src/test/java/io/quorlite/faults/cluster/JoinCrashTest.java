@@ -15,14 +15,14 @@ import java.time.Duration;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Test;
 
-/** Newcomers that die on their way, or come two at a time, or while a member is down. Nobody stays half a member. */
+/** Joins that crash, run concurrently, or run while a member is down. No node may remain partially joined. */
 @Full
 @RealTime
 class JoinCrashTest {
     private static final Duration STEP_MAX = Duration.ofSeconds(60);
 
     @Test
-    void whoDiesOnTheWayIsAMemberInTheEndOrNotAtAll() throws Exception {
+    void crashedJoinEitherCompletesOrLeavesNoMember() throws Exception {
         try (AgentCluster cluster = AgentCluster.of(1)) {
             AgentNode n1 = cluster.node(1);
             AgentNode lost = cluster.host("lost", cluster.node(9).address());
@@ -44,7 +44,7 @@ class JoinCrashTest {
         }
     }
 
-    /** Not after its five minutes: an operator, or the newcomer itself, says that nobody comes any more. */
+    /** Checks that {@code remove-node} cancels an abandoned join immediately, without the five-minute timeout. */
     private static void whoGaveUpIsForgottenAtOnce(AgentNode n1, AgentNode gone) throws Exception {
         String token = n1.token();
         killAt(gone, gone.joining(token), () -> has(gone, "joining"));
@@ -53,7 +53,7 @@ class JoinCrashTest {
         assertThat(uses(n1, token)).isZero();
     }
 
-    /** Each attempt finds what the one before it had got when it died. */
+    /** Kills the join at successive steps. Each attempt must resume from the previous attempt's state. */
     private static void aChainOfDeathsEndsInOneMember(AgentNode n1, AgentNode n2) throws Exception {
         String token = n1.token();
         String[] join = n2.joining(token);
@@ -66,7 +66,7 @@ class JoinCrashTest {
 
         RunningCommand command = n2.begin(join);
         until(command, () -> n2.process().isPresent());
-        command.killAlone(); // its node goes on, and who comes back finds it
+        command.killAlone(); // the node keeps running, and the next attempt finds it
         Command again = n2.ok(join);
         assertThat(again.out()).contains("earlier attempt found", "n2 joined cluster");
         assertThat(n1.members()).containsExactly("n1", "n2");
@@ -84,7 +84,7 @@ class JoinCrashTest {
         assertThat(uses(n1, token)).isEqualTo(2);
     }
 
-    /** With the token that the lost one left behind. */
+    /** Joins while a member is down, reusing the token of the abandoned join. */
     private static void whileAMemberIsDown(AgentNode n1, AgentNode dead, AgentNode newcomer, String token)
             throws Exception {
         dead.kill();
@@ -94,7 +94,7 @@ class JoinCrashTest {
         n1.ok("status", "--wait", "ha", "--timeout", "60s");
     }
 
-    /** Whoever leads next sees the newcomer through, of whom it knows by the cluster's records. */
+    /** Kills the leader during a join. The next leader must complete the join from the system records. */
     private static void whileTheLeaderDies(AgentCluster cluster, AgentNode newcomer) throws Exception {
         AgentNode n1 = cluster.node(1);
         AgentNode leader = cluster.node(n1.leader());
@@ -115,7 +115,7 @@ class JoinCrashTest {
         node.kill();
     }
 
-    /** An attempt that is past the point before anybody looked has ended, well or not: that is to be seen, too. */
+    /** Waits until the join reaches {@code point}, and fails if the command has already exited. */
     private static void until(RunningCommand command, Callable<Boolean> point) throws Exception {
         Waiting.until("a step of the join", STEP_MAX, () -> point.call() || !command.isAlive());
         assertThat(command.isAlive())

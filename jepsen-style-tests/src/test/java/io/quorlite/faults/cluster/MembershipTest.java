@@ -17,8 +17,9 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /**
- * One cluster's life under load, by commands alone: two join at once, a voter is lost and replaced, another node joins meanwhile, the dead
- * one is removed, one leaves and comes again, the leader is removed, and the rest shrinks to one.
+ * Membership changes under load, through CLI commands only. Two nodes join concurrently, a lost voter is replaced,
+ * another node joins, and the dead one is removed. A node then leaves and rejoins, and leaders are removed until one
+ * node remains.
  */
 @Hunt // in the gate: GoldenPathTest, JoinCrashTest, RolesClusterTest and the membership cell of the fault matrix
 @RealTime
@@ -26,15 +27,15 @@ class MembershipTest {
     private static final long REPLACED_SECONDS_MAX = 10;
     private static final int WRITES = Effort.of(100);
 
-    /** Where writes pause for this long with nothing going on, times say nothing of what is tested. */
+    /** If writes pause for longer than this without any fault, the machine is too busy for timing assertions. */
     private static final long BUSY_MILLIS = 150;
 
     @Test
-    void membersComeAndGoUnderLoad() throws Exception {
+    void membersJoinAndLeaveUnderLoad() throws Exception {
         try (AgentCluster cluster = AgentCluster.of(3, "--standbys", "1")) {
             Evidence.keptOf(cluster, () -> {
                 twoJoinAtOnce(cluster);
-                // those that leave are asked, too, as by a client that nobody told
+                // The client keeps sending to removed nodes, like one with a stale endpoint list.
                 try (SteadyWrites writes = SteadyWrites.begin("members", cluster.nodes(1, 2, 3, 4, 5))) {
                     writes.awaitMore(WRITES);
                     AgentNode lost = aVoterIsReplaced(cluster, writes);
@@ -82,7 +83,7 @@ class MembershipTest {
         assertThat(done.exitCode()).as(done.all()).isEqualTo(AgentNode.OK);
     }
 
-    /** @return the lost one, which followed */
+    /** Kills a voting follower, waits for its replacement, and returns the killed node. */
     private static AgentNode aVoterIsReplaced(AgentCluster cluster, SteadyWrites writes) throws Exception {
         AgentNode leader = cluster.leader();
         AgentNode lost = cluster.nodes().stream()
@@ -100,7 +101,7 @@ class MembershipTest {
             return count(roles, "voter") == 3;
         });
         long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - killedNanos);
-        long meanwhile = writes.takeLongestPauseMillis(); // the leader lives, so only the machine holds writes up
+        long meanwhile = writes.takeLongestPauseMillis(); // the leader is alive, so only a busy machine delays writes
         System.out.printf(
                 "voter replaced after %d s; longest pause of writes before: %d ms, meanwhile: %d ms%n",
                 seconds, control, meanwhile);
@@ -118,7 +119,7 @@ class MembershipTest {
         }
     }
 
-    /** Leaders first: each is removed by another node. */
+    /** Removes the current leader through another node until one node remains, and returns that node. */
     private static AgentNode shrinkToOne(AgentCluster cluster, SteadyWrites writes) throws Exception {
         while (running(cluster).size() > 1) {
             AgentNode leader = cluster.leader();

@@ -16,13 +16,13 @@ import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** The search, with all it leaves out, says the same as trying every order, on small histories of any kind. */
+/** The pruned search agrees with an exhaustive search on small random histories. */
 @SingleJdk
 class BruteForceTest {
     private final LinearizabilityChecker checker = new LinearizabilityChecker("wgl", System::nanoTime, 10_000_000_000L);
 
     @Test
-    void registersAgree() {
+    void matchesBruteForceOnRegisters() {
         int linearizable = 0;
         int seeds = Effort.of(20_000);
         for (int seed = 0; seed < seeds; seed++) {
@@ -37,7 +37,7 @@ class BruteForceTest {
     }
 
     @Test
-    void stringsAgree() {
+    void matchesBruteForceOnAppendedStrings() {
         int linearizable = 0;
         int seeds = Effort.of(20_000);
         for (int seed = 0; seed < seeds; seed++) {

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 @SingleJdk
 class LinearizabilityCheckerTest {
-    /** Time that passes by looking at it, so that the bound is a number of steps. */
+    /** A fake clock that advances on each read, so that the timeout is a number of steps. */
     private final AtomicLong looks = new AtomicLong();
 
     private final LinearizabilityChecker checker = new LinearizabilityChecker("wgl", looks::incrementAndGet, 100_000);
@@ -73,7 +73,7 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    void saysWhatCannotComeNext() {
+    void explainsWhichCallsCannotBeLinearized() {
         List<Call<Input, Output>> calls = List.of(
                 new Call<>("r", new Write(Optional.of("1")), Output.done(true), 0, 1),
                 new Call<>("r", new Read(), new Output(Optional.of("2"), true), 2, 3));
@@ -82,7 +82,7 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    void givesUpInTimeAndDoesNotPass() {
+    void reportsUnknownOnTimeout() {
         LinearizabilityChecker hasty = new LinearizabilityChecker("wgl", looks::incrementAndGet, 0);
         List<Call<Input, Output>> calls = new ArrayList<>();
         for (int i = 0; i < 30; i++) {
@@ -94,7 +94,7 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    void judgesKeysApart() {
+    void checksKeysIndependently() {
         List<Call<Input, Output>> calls = List.of(
                 new Call<>("good", new Write(Optional.of("1")), Output.done(true), 0, 1),
                 new Call<>("bad", new Read(), new Output(Optional.of("1"), true), 2, 3));
@@ -143,7 +143,7 @@ class LinearizabilityCheckerTest {
         return last;
     }
 
-    /** Calls on one register that is right, by eight callers, each taking effect at one moment or not known to. */
+    /** Generates a linearizable history of one register with up to eight concurrent calls, some of unknown outcome. */
     private static List<Call<Input, Output>> register(long seed, int count, double unknownShare) {
         Random random = new Random(seed);
         List<Call<Input, Output>> calls = new ArrayList<>();

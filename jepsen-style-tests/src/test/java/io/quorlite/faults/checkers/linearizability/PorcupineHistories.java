@@ -17,7 +17,7 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the reference histories of porcupine's test data. */
+/** Reads the reference histories of Porcupine's test data. */
 final class PorcupineHistories {
     private static final Pattern REGISTER_LINE =
             Pattern.compile("INFO\\s+jepsen\\.util\\s+-\\s+(\\d+)\\s+:(\\w+)\\s+:(\\w+)\\s+(.*)");
@@ -27,7 +27,7 @@ final class PorcupineHistories {
 
     private PorcupineHistories() {}
 
-    /** The histories' text by name. */
+    /** Returns the text of each history, by name. */
     static Map<String, String> all() throws IOException {
         Map<String, String> all = new TreeMap<>();
         InputStream resource =
@@ -57,12 +57,12 @@ final class PorcupineHistories {
                             parts.group(3).equals("read") ? new Output(present(value), true) : Output.done(true));
                 case "fail" -> {
                     if (value.equals(":timed-out")) {
-                        calls.forget(process); // a read that found nothing out
+                        calls.forget(process); // a read that timed out constrains nothing
                     } else {
                         calls.end(process, Output.done(false));
                     }
                 }
-                default -> {} // info: it never ends
+                default -> {} // info: the call never completes
             }
         });
         return calls.finish();
@@ -106,7 +106,7 @@ final class PorcupineHistories {
         return value.equals("nil") ? Optional.empty() : Optional.of(value);
     }
 
-    /** Pairs begins and ends; the number of the event is its time. */
+    /** Pairs invocations with completions, using the event number as the time. */
     private static final class Calls<I, O> {
         private final Map<String, Call<I, O>> open = new TreeMap<>();
         private final List<Call<I, O>> calls = new ArrayList<>();

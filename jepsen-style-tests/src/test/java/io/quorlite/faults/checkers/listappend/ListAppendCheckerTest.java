@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** Each anomaly in its smallest form; good runs; and good runs harmed. */
+/** Tests a minimal example of each anomaly, valid histories, and valid histories with injected errors. */
 @SingleJdk
 class ListAppendCheckerTest {
     private final List<HistoryLine> begins = new ArrayList<>();
@@ -30,7 +30,7 @@ class ListAppendCheckerTest {
 
     @Test
     @Full
-    void acceptsGoodRuns() {
+    void acceptsValidHistories() {
         for (int seed = 0; seed < Effort.of(60); seed++) {
             assertThat(check(SimulatedLists.lines(seed, 300, 0.05)).explanation())
                     .contains("VALID: 301");
@@ -40,7 +40,7 @@ class ListAppendCheckerTest {
     }
 
     @Test
-    void g0TwoWritersInterleaved() {
+    void detectsG0WriteCycle() {
         txn(append("x", 1), append("y", 1));
         txn(append("x", 2), append("y", 2));
         txn(read("x", list(1, 2)), read("y", list(2, 1)));
@@ -49,7 +49,7 @@ class ListAppendCheckerTest {
     }
 
     @Test
-    void g1aReadOfAFailedTransaction() {
+    void detectsG1aAbortedRead() {
         end(Outcome.FAIL, append("x", 1));
         txn(read("x", list(1)));
 
@@ -57,7 +57,7 @@ class ListAppendCheckerTest {
     }
 
     @Test
-    void g1bReadFromTheMiddleOfATransaction() {
+    void detectsG1bIntermediateRead() {
         txn(append("x", 1), append("x", 2));
         txn(read("x", list(1)));
 
@@ -65,7 +65,7 @@ class ListAppendCheckerTest {
     }
 
     @Test
-    void g1cTwoTransactionsThatReadEachOther() {
+    void detectsG1cCircularInformationFlow() {
         txn(append("x", 1), read("y", list(1)));
         txn(append("y", 1), read("x", list(1)));
 
@@ -73,7 +73,7 @@ class ListAppendCheckerTest {
     }
 
     @Test
-    void gSingleReadSkew() {
+    void detectsGSingleReadSkew() {
         txn(append("x", 1), append("y", 1));
         txn(read("x", list(1)), read("y", list()));
         txn(read("y", list(1)));
@@ -82,7 +82,7 @@ class ListAppendCheckerTest {
     }
 
     @Test
-    void lostUpdate() {
+    void detectsLostUpdate() {
         txn(append("x", 1));
         txn(read("x", list(1)), append("x", 2));
         txn(read("x", list(1)), append("x", 3));
@@ -92,7 +92,7 @@ class ListAppendCheckerTest {
     }
 
     @Test
-    void g2WriteSkew() {
+    void detectsG2WriteSkew() {
         txn(read("x", list()), append("y", 1));
         txn(read("y", list()), append("x", 1));
         txn(read("x", list(1)), read("y", list(1)));
@@ -101,7 +101,7 @@ class ListAppendCheckerTest {
     }
 
     @Test
-    void realTimeStaleRead() {
+    void detectsStaleRead() {
         sequential(append("x", 1));
         sequential(read("x", list()));
         txn(read("x", list(1)));
@@ -110,7 +110,7 @@ class ListAppendCheckerTest {
     }
 
     @Test
-    void lostAppend() {
+    void detectsLostAppend() {
         sequential(append("x", 1));
         sequential(append("x", 2));
         sequential(read("x", list(1)));
@@ -119,7 +119,7 @@ class ListAppendCheckerTest {
     }
 
     @Test
-    void writesAgainstRealTime() {
+    void detectsWritesThatViolateRealTimeOrder() {
         sequential(append("x", 1));
         sequential(append("x", 2));
         txn(read("x", list(2, 1)));
@@ -128,7 +128,7 @@ class ListAppendCheckerTest {
     }
 
     @Test
-    void readsThatNoSingleOrderAllows() {
+    void detectsIncompatibleVersionOrders() {
         txn(append("x", 1));
         txn(append("x", 2));
         txn(read("x", list(1, 2)));
@@ -138,7 +138,7 @@ class ListAppendCheckerTest {
     }
 
     @Test
-    void elementsFromNowhereOrTwice() {
+    void detectsUnwrittenAndDuplicateElements() {
         txn(append("x", 1));
         txn(read("x", list(1, 9)));
         assertAnomaly("garbage");
@@ -151,7 +151,7 @@ class ListAppendCheckerTest {
     }
 
     @Test
-    void aTransactionThatDoesNotSeeItself() {
+    void detectsTransactionThatMissesItsOwnAppend() {
         txn(append("x", 1), read("x", list()));
 
         assertAnomaly("internal");
@@ -165,7 +165,7 @@ class ListAppendCheckerTest {
     }
 
     @Test
-    void tellsTheCycleSoThatAPersonCanFollowIt() {
+    void explainsEachEdgeOfCycle() {
         sequential(append("x", 1));
         sequential(read("x", list()));
         txn(read("x", list(1)));
@@ -177,7 +177,7 @@ class ListAppendCheckerTest {
     }
 
     @Test
-    void findsAnAcknowledgedAppendLostFromGoodRuns() {
+    void detectsLostAppendInjectedIntoValidHistories() {
         for (int seed = 0; seed < Effort.of(30); seed++) {
             List<HistoryLine> lines = SimulatedLists.lines(seed, 200, 0.2);
             long lost = acknowledgedElement(lines);
@@ -186,7 +186,7 @@ class ListAppendCheckerTest {
     }
 
     @Test
-    void findsAStaleLastReadInGoodRuns() {
+    void detectsStaleReadInjectedIntoValidHistories() {
         for (int seed = 0; seed < Effort.of(30); seed++) {
             List<HistoryLine> lines = new ArrayList<>(SimulatedLists.lines(seed, 200, 0.2));
             HistoryLine.Completed last = (HistoryLine.Completed) lines.get(lines.size() - 1);
@@ -212,7 +212,7 @@ class ListAppendCheckerTest {
                 .orElseThrow();
     }
 
-    /** Takes an element out of every read. */
+    /** Removes an element from every read. */
     private static List<HistoryLine> changed(List<HistoryLine> lines, long lost) {
         return lines.stream()
                 .map(line -> line instanceof HistoryLine.Completed end && end.outcome() == Outcome.OK
@@ -250,12 +250,12 @@ class ListAppendCheckerTest {
         return Arrays.stream(elements).boxed().toList();
     }
 
-    /** A transaction that runs beside all others. */
+    /** Adds a transaction that is concurrent with all others. */
     private void txn(ListStep... steps) {
         end(Outcome.OK, steps);
     }
 
-    /** A transaction that is over before the next begins. */
+    /** Adds a transaction that completes before the next one begins. */
     private void sequential(ListStep... steps) {
         int at = begins.size();
         end(Outcome.OK, steps);

@@ -12,7 +12,7 @@ import io.quorlite.testing.SingleJdk;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Histories of a store that is right are accepted, whatever is unknown in them. */
+/** The checkers accept histories of a correct store, however many outcomes are unknown. */
 @SingleJdk
 class GoodHistoriesTest {
     private static final List<Checker> CHECKERS =

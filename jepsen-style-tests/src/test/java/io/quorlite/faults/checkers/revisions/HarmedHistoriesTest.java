@@ -29,13 +29,13 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** Each harm done to a good history, wherever it is done, is found by the replay of revisions. */
+/** The revision replay detects each kind of error that is injected at a random place in a valid history. */
 @SingleJdk
 class HarmedHistoriesTest {
     private static final int SEEDS = 20;
 
     @Test
-    void findsARevisionThatNoWatchTold() {
+    void findsRevisionThatNoWatchDelivered() {
         assertRejected("is missing", harm -> {
             long lost = 2 + harm.lastRevision() / 2;
             harm.changeEvents(event -> event.revision() == lost ? null : event);
@@ -91,7 +91,7 @@ class HarmedHistoriesTest {
     }
 
     @Test
-    void findsACertainFailureThatTookEffect() {
+    void findsFailedWriteThatTookEffect() {
         assertRejected("aborted read", harm -> {
             Operation put = needed(
                     harm.pick(operation -> isOkPut(operation) && isTold(harm, (StoreRequest.Put) operation.request())));
@@ -100,7 +100,7 @@ class HarmedHistoriesTest {
     }
 
     @Test
-    void findsAWriteByNobody() {
+    void findsWriteThatNoClientRequested() {
         assertRejected("written by nobody", harm -> {
             long revision = harm.lastRevision() + 1;
             tellAll(harm, KeyEvent.put(new KeyValue("z", "ghost", revision, revision, 1, 0), null));
@@ -168,7 +168,7 @@ class HarmedHistoriesTest {
     }
 
     @Test
-    void findsAWriteSeenBeforeItWasAsked() {
+    void findsWriteObservedBeforeItsInvocation() {
         assertRejected("seen before the call", harm -> {
             Operation put = needed(harm.pick(RevisionHarm::isOkPut));
             int told = harm.told(heard -> heard.watch() == 0
@@ -181,7 +181,7 @@ class HarmedHistoriesTest {
     }
 
     @Test
-    void findsTheOtherBranchOfATransaction() {
+    void findsWrongTransactionBranch() {
         assertRejected("", harm -> {
             Operation txn = needed(
                     harm.pick(operation -> operation.isOk() && operation.answer() instanceof Response.TxnResult));
@@ -191,7 +191,7 @@ class HarmedHistoriesTest {
     }
 
     @Test
-    void findsALostKeyOfALease() {
+    void findsDeletionOfOnlySomeKeysOfLease() {
         assertRejected("written by nobody", harm -> {
             Operation grant = needed(
                     harm.pick(operation -> operation.isOk() && operation.request() instanceof StoreRequest.LeaseGrant));
@@ -262,7 +262,7 @@ class HarmedHistoriesTest {
     }
 
     @Test
-    void findsAnswersBelowTheCompactionAndRefusalsThatWereNotDue() {
+    void findsReadsBelowCompactionAndUnjustifiedRejections() {
         StoreRequest.Range atTwo = new StoreRequest.Range(KeyRange.single("none"), 2, 0, false, false);
         assertRejected("had been compacted", harm -> {
             harm.append(
@@ -281,7 +281,7 @@ class HarmedHistoriesTest {
     }
 
     @Test
-    void cannotDecideBeyondWhatTheWatchesTold() {
+    void isInconclusiveWithoutWatchEvents() {
         History history = History.of(SimulatedRun.lines(3, 200, 0.1).stream()
                 .filter(line -> !(line instanceof WatchHeard heard && heard.watch() < RevisionHarm.EVERYTHING_WATCHES))
                 .toList());

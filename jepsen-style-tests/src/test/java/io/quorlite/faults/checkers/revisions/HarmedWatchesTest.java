@@ -21,13 +21,13 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Each rule of watches finds what breaks it, in a watch that is not itself a source of the log. */
+/** Each watch rule detects a violation that is injected into a watch from which the log is not built. */
 @SingleJdk
 class HarmedWatchesTest {
     private static final int SEEDS = 15;
 
     @Test
-    void filterFindsAKeyThatWasNotWanted() {
+    void filterRuleFindsKeyOutsideRange() {
         assertRejected("filter", harm -> {
             int line = told(harm, (watch, heard) -> true);
             List<KeyEvent> events = new ArrayList<>(harm.heard(line).events());
@@ -38,7 +38,7 @@ class HarmedWatchesTest {
     }
 
     @Test
-    void orderedFindsEventsTheOtherWayRound() {
+    void orderedRuleFindsReversedEvents() {
         assertRejected("ordered", harm -> {
             int line = told(
                     harm,
@@ -51,7 +51,7 @@ class HarmedWatchesTest {
     }
 
     @Test
-    void uniqueFindsADuplicate() {
+    void uniqueRuleFindsDuplicateEvent() {
         assertRejected("unique", harm -> {
             int line = told(harm, (watch, heard) -> true);
             List<KeyEvent> events = new ArrayList<>(harm.heard(line).events());
@@ -61,7 +61,7 @@ class HarmedWatchesTest {
     }
 
     @Test
-    void uniqueFindsARepeatedMessage() {
+    void uniqueRuleFindsRepeatedMessage() {
         assertRejected("unique", harm -> {
             int line = told(harm, (watch, heard) -> true);
             harm.insert(line, harm.heard(line));
@@ -69,7 +69,7 @@ class HarmedWatchesTest {
     }
 
     @Test
-    void atomicFindsARevisionInTwoMessages() {
+    void atomicRuleFindsRevisionSplitAcrossMessages() {
         assertRejected("atomic", harm -> {
             int line = told(
                     harm,
@@ -84,7 +84,7 @@ class HarmedWatchesTest {
     }
 
     @Test
-    void bookmarkableFindsProgressBeforeItsEvents() {
+    void bookmarkableRuleFindsProgressBeforeItsEvents() {
         assertRejected("bookmarkable", harm -> {
             int line = told(harm, (watch, heard) -> true);
             WatchHeard heard = harm.heard(line);
@@ -93,7 +93,7 @@ class HarmedWatchesTest {
     }
 
     @Test
-    void bookmarkableFindsProgressThatGoesBack() {
+    void bookmarkableRuleFindsDecreasingProgress() {
         assertRejected("bookmarkable", harm -> {
             int line = told(harm, (watch, heard) -> heard.events().get(0).revision() > 2);
             WatchHeard heard = harm.heard(line);
@@ -102,7 +102,7 @@ class HarmedWatchesTest {
     }
 
     @Test
-    void reliableFindsADroppedEvent() {
+    void reliableRuleFindsDroppedEvent() {
         assertRejected("reliable", harm -> {
             int line = told(harm, (watch, heard) -> heard.events().size() > 1);
             List<KeyEvent> events = new ArrayList<>(harm.heard(line).events());
@@ -112,7 +112,7 @@ class HarmedWatchesTest {
     }
 
     @Test
-    void reliableFindsTheLastEventOfAnOpenWatchMissing() {
+    void reliableRuleFindsMissingLastEventOfOpenWatch() {
         assertRejected("reliable", harm -> {
             Watch open = needed(harm.any(harm.history().watches().stream()
                     .filter(watch ->
@@ -126,7 +126,7 @@ class HarmedWatchesTest {
     }
 
     @Test
-    void resumableFindsAWatchThatBeginsTooLate() {
+    void resumableRuleFindsWatchThatStartsTooLate() {
         assertRejected("resumable", harm -> {
             int line = told(
                     harm,
@@ -146,7 +146,7 @@ class HarmedWatchesTest {
     }
 
     @Test
-    void isCreateFindsACreationOfAKeyThatWasThere() {
+    void isCreateRuleFindsCreateEventForExistingKey() {
         assertRejected(
                 "isCreate",
                 harm -> changeOne(
@@ -161,7 +161,7 @@ class HarmedWatchesTest {
     }
 
     @Test
-    void prevKvFindsAnOlderVersionBefore() {
+    void prevKvRuleFindsWrongPreviousValue() {
         assertRejected(
                 "prevKv",
                 harm -> changeOne(harm, event -> event.prevKv() != null, event -> {
@@ -173,7 +173,7 @@ class HarmedWatchesTest {
     }
 
     @Test
-    void protocolFindsARefusalThatWasNotDue() {
+    void protocolRuleFindsUnjustifiedCompactionError() {
         assertRejected("protocol", harm -> {
             int line = told(harm, (watch, heard) -> watch.isOpen());
             WatchHeard heard = harm.heard(line);
@@ -191,7 +191,7 @@ class HarmedWatchesTest {
     }
 
     @Test
-    void protocolFindsEventsAfterTheEnd() {
+    void protocolRuleFindsEventsAfterCancellation() {
         assertRejected("protocol", harm -> {
             int line = told(harm, (watch, heard) -> true);
             WatchHeard heard = harm.heard(line);
@@ -220,7 +220,7 @@ class HarmedWatchesTest {
         harm.setEvents(line, events);
     }
 
-    /** A line on which a watch on a part of the keys tells events that fit. */
+    /** Returns a random history line in which a watch on a key range receives events that match {@code fits}. */
     private static int told(Harm harm, BiPredicate<Watch, WatchHeard> fits) {
         List<Watch> watches = harm.history().watches();
         @Nullable Integer line = harm.any(harm.told(heard -> heard.watch() > 2 && fits.test(watches.get(heard.watch()), heard)));

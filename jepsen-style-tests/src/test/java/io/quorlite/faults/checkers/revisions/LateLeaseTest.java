@@ -13,11 +13,14 @@ import java.util.Objects;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Test;
 
-/** Of a run as it was ({@code lock, partition-halves}, seed 6): a lease ended 11 ms before the last line, and one watch had not told of it. */
+/**
+ * Checks a recorded run ({@code lock, partition-halves}, seed 6) in which a lease expired 11 ms before the end, and one
+ * watch had not received the event.
+ */
 @SingleJdk
 class LateLeaseTest {
     @Test
-    void whatHappensAfterTheFinalReadsIsNotAskedOfEveryWatch() throws Exception {
+    void watchesNeedNotDeliverEventsAfterFinalReads() throws Exception {
         try (InputStream packed =
                         Objects.requireNonNull(LateLeaseTest.class.getResourceAsStream("lease-ends-late.jsonl.gz"));
                 BufferedReader lines = new BufferedReader(new InputStreamReader(new GZIPInputStream(packed), UTF_8))) {

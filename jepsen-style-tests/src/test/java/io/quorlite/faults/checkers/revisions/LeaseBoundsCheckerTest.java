@@ -19,7 +19,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** A lease of 2 s with one key; the bound is 1 s; times in ms. */
+/** Uses a lease with a TTL of 2 s and one key, and a tolerance of 1 s. Times are in milliseconds. */
 @SingleJdk
 class LeaseBoundsCheckerTest {
     private static final KeyValue KV = new KeyValue("k", "v", 2, 2, 1, 7);
@@ -28,7 +28,7 @@ class LeaseBoundsCheckerTest {
     private int processes;
 
     @Test
-    void acceptsAnEndBetweenTtlAndBound() {
+    void acceptsExpiryWithinToleranceAfterTtl() {
         grantAndPut(0);
         deleted(2_500);
         end(10_000);
@@ -37,7 +37,7 @@ class LeaseBoundsCheckerTest {
     }
 
     @Test
-    void findsAnEarlyEnd() {
+    void findsEarlyExpiry() {
         grantAndPut(0);
         deleted(1_900);
 
@@ -45,7 +45,7 @@ class LeaseBoundsCheckerTest {
     }
 
     @Test
-    void findsAnEndEarlyAfterARenewal() {
+    void findsEarlyExpiryAfterRenewal() {
         grantAndPut(0);
         keepAlive(1_500, true, 2);
         deleted(3_000);
@@ -54,7 +54,7 @@ class LeaseBoundsCheckerTest {
     }
 
     @Test
-    void aRenewalOfUnknownOutcomeAllowsBoth() {
+    void acceptsEitherExpiryAfterRenewalOfUnknownOutcome() {
         grantAndPut(0);
         keepAlive(1_500, false, 2);
         deleted(2_100);
@@ -67,7 +67,7 @@ class LeaseBoundsCheckerTest {
     }
 
     @Test
-    void aRevokedLeaseMayEndAtOnce() {
+    void acceptsImmediateEndOfRevokedLease() {
         grantAndPut(0);
         call(100, new StoreRequest.LeaseRevoke(7), null);
         deleted(200);
@@ -76,7 +76,7 @@ class LeaseBoundsCheckerTest {
     }
 
     @Test
-    void findsALeaseThatOutlivesItsBound() {
+    void findsLeaseThatNeverExpires() {
         grantAndPut(0);
         end(3_500);
 
@@ -84,7 +84,7 @@ class LeaseBoundsCheckerTest {
     }
 
     @Test
-    void findsALateEnd() {
+    void findsLateExpiry() {
         grantAndPut(0);
         deleted(3_500);
         end(4_000);
@@ -93,7 +93,7 @@ class LeaseBoundsCheckerTest {
     }
 
     @Test
-    void aFaultBeginsTheWaitAnew() {
+    void faultRestartsExpiryDeadline() {
         grantAndPut(0);
         lines.add(new HistoryLine.Fault(nanos(1_000), "kill", "n1", true));
         lines.add(new HistoryLine.Fault(nanos(2_500), "kill", "n1", false));
@@ -103,9 +103,11 @@ class LeaseBoundsCheckerTest {
         assertThat(verdict()).isEqualTo(Verdict.Kind.VALID);
     }
 
-    /** As in {@code lease, kill-leader} with seed 5, where killed nodes took a slow machine 14 s to start. */
+    /**
+     * Based on {@code lease, kill-leader} with seed 5, in which killed nodes took 14 s to restart on a slow machine.
+     */
     @Test
-    void nobodyCountsBetweenAKilledLeaderAndTheNext() {
+    void expiryDeadlineRestartsAtElectionAfterLeaderKill() {
         grantAndPut(0);
         lines.add(new HistoryLine.Leader(nanos(500), "n1", 1));
         lines.add(new HistoryLine.Fault(nanos(1_000), "kill-leader", "n1", true));
@@ -122,7 +124,7 @@ class LeaseBoundsCheckerTest {
     }
 
     @Test
-    void findsALeaseSeenAliveAfterItWasDue() {
+    void findsLeaseReportedAliveAfterDeadline() {
         grantAndPut(0);
         deleted(2_500);
         call(4_000, new StoreRequest.LeaseTimeToLive(7), new Response.LeaseResult(3, 7, 1));
@@ -131,7 +133,7 @@ class LeaseBoundsCheckerTest {
     }
 
     @Test
-    void findsALeaseGoneBeforeItsTime() {
+    void findsLeaseReportedMissingBeforeTtl() {
         grantAndPut(0);
         keepAlive(1_000, true, 0);
 
@@ -139,7 +141,7 @@ class LeaseBoundsCheckerTest {
     }
 
     @Test
-    void findsARenewalAfterTheEnd() {
+    void findsRenewalAfterExpiry() {
         grantAndPut(0);
         deleted(2_100);
         keepAlive(2_200, true, 2);
@@ -148,7 +150,7 @@ class LeaseBoundsCheckerTest {
     }
 
     @Test
-    void cannotDecideWhereNoLeaseEnded() {
+    void isInconclusiveIfNoLeaseEnded() {
         grantAndPut(0);
 
         assertThat(verdict()).isEqualTo(Verdict.Kind.UNKNOWN);

@@ -8,9 +8,9 @@ import io.quorlite.faults.history.StoreRequest;
 import io.quorlite.faults.simulation.Harm;
 import java.util.List;
 
-/** What harm to revisions is made of. */
+/** Helpers that inject revision errors into a history. */
 final class RevisionHarm {
-    /** The first watches of a simulated run are on everything, one at each node. */
+    /** The number of watches on all keys. They are the first watches of a simulated run, one per node. */
     static final int EVERYTHING_WATCHES = 3;
 
     private RevisionHarm() {}
@@ -56,7 +56,7 @@ final class RevisionHarm {
                         old));
     }
 
-    /** Lets every watch on everything tell one more revision before the run settles. */
+    /** Adds one more revision to every watch on all keys, just before the run settles. */
     static void tellAll(Harm harm, KeyEvent... events) {
         for (int watch = 0; watch < EVERYTHING_WATCHES; watch++) {
             int at = harm.settledLine();

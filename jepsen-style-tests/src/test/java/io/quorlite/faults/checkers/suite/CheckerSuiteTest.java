@@ -27,7 +27,7 @@ class CheckerSuiteTest {
 
     @ParameterizedTest
     @EnumSource
-    void decidesNothingFromAnEmptyHistory(Workload workload) {
+    void emptyHistoryIsInconclusive(Workload workload) {
         List<Verdict> verdicts = CheckerSuite.of(workload, SETTINGS).check(History.of(List.of()));
 
         assertThat(verdicts).hasSizeGreaterThanOrEqualTo(workload == Workload.RESTORE ? 3 : 4);
@@ -36,7 +36,7 @@ class CheckerSuiteTest {
     }
 
     @Test
-    void judgesRevisionsWatchesAndLeasesOfEveryWorkload() {
+    void checksRevisionsWatchesAndLeases() {
         History history = History.of(SimulatedRun.lines(5, 300, 0.1));
 
         assertThat(CheckerSuite.of(Workload.LEASE, SETTINGS).check(history).stream()
@@ -46,9 +46,9 @@ class CheckerSuiteTest {
     }
 
     @Test
-    void aCheckerThatFailsHasDecidedNothing() {
+    void checkerThatThrowsIsInconclusive() {
         Script script = new Script();
-        script.call(new StoreRequest.Range(KeyRange.ALL), new Response.Done()); // an answer to another question
+        script.call(new StoreRequest.Range(KeyRange.ALL), new Response.Done()); // the wrong response type
         script.call(new StoreRequest.Put("register/a", "1"), new Response.PutResult(2, null));
         script.call(new StoreRequest.Range(KeyRange.single("register/a")), new Response.Done());
 
@@ -61,7 +61,7 @@ class CheckerSuiteTest {
     }
 
     @Test
-    void cannotReadLogsThatAreNotThere() {
+    void missingLogFolderIsInconclusive() {
         List<Verdict> verdicts = CheckerSuite.of(Workload.SET, SETTINGS)
                 .check(History.of(List.of()), Path.of("no-such-folder"), List.of());
 
@@ -69,7 +69,7 @@ class CheckerSuiteTest {
     }
 
     @Test
-    void registersAreJudgedByTheirValuesAlone() {
+    void checksRegistersByValueIgnoringRevisions() {
         Script script = new Script();
         StoreRequest cas = new StoreRequest.Txn(
                 List.of(Compare.value("register/a", "1")),
@@ -86,7 +86,7 @@ class CheckerSuiteTest {
     }
 
     @Test
-    void registersInSqlAreJudgedAsThoseOfTheStore() {
+    void checksSqlRegistersLikeKeyRegisters() {
         Script script = new Script();
         WorkloadRequest read = new WorkloadRequest.InSql(new StoreRequest.Range(KeyRange.single("register/a")));
         script.call(
@@ -99,7 +99,7 @@ class CheckerSuiteTest {
     }
 
     @Test
-    void registersWrittenByOtherCallsCannotBeJudged() {
+    void registerCheckIsInconclusiveAfterRangeDelete() {
         Script script = new Script();
         script.call(new StoreRequest.Put("register/a", "1"), new Response.PutResult(2, null));
         script.call(new StoreRequest.DeleteRange(KeyRange.ALL, false), new Response.DeleteResult(3, 1, List.of()));

@@ -12,13 +12,13 @@ import org.junit.jupiter.api.Test;
 @SingleJdk
 class ElectionsCheckerTest {
     @Test
-    void manyLeadersAreFineInTermsOfTheirOwn() {
+    void acceptsDifferentLeadersInDifferentTerms() {
         assertThat(check(leader("n1", 1), leader("n2", 2), leader("n1", 3), leader("n1", 1)))
                 .isEqualTo(Verdict.Kind.VALID);
     }
 
     @Test
-    void twoInOneTermAreNotHoweverLateTheSecondIsSeen() {
+    void rejectsTwoLeadersInOneTermEvenIfObservedLate() {
         assertThat(check(leader("n1", 1), leader("n2", 2), leader("n3", 1))).isEqualTo(Verdict.Kind.INVALID);
     }
 

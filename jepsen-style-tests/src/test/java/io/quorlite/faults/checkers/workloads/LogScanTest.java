@@ -30,7 +30,7 @@ class LogScanTest {
     private Path folder;
 
     @Test
-    void acceptsQuietLogs() throws IOException {
+    void acceptsLogsWithoutErrors() throws IOException {
         log("INFO node-2 became leader term=7\nWARN connection refused\n");
 
         assertThat(scan().isValid()).isTrue();
@@ -45,21 +45,21 @@ class LogScanTest {
                 "java.lang.AssertionError: term went back",
                 "raft panic: index out of range"
             })
-    void findsWhatMustNeverBeSaid(String line) throws IOException {
+    void findsFatalErrorLines(String line) throws IOException {
         log("INFO fine\n" + line + "\n");
 
         assertThat(scan().findings()).singleElement().asString().contains("n1.log line 2", line);
     }
 
     @Test
-    void findsAStackTraceThroughOurCodeOnce() throws IOException {
+    void reportsQuorliteStackTraceOnce() throws IOException {
         log(TRACE);
 
         assertThat(scan().findings()).singleElement().asString().contains("applied 7 twice", "Applier.apply");
     }
 
     @Test
-    void letsAnExpectedExceptionPassWithItsCauses() throws IOException {
+    void ignoresExpectedExceptionAndItsCauses() throws IOException {
         log(TRACE);
 
         assertThat(scan(Pattern.compile("IllegalStateException: applied")).isValid())
@@ -76,7 +76,7 @@ class LogScanTest {
     }
 
     @Test
-    void readsPastBrokenCharacters() throws IOException {
+    void toleratesMalformedUtf8() throws IOException {
         Files.write(folder.resolve("n1.log"), new byte[] {'a', (byte) 0xc3, '\n', 'p', 'a', 'n', 'i', 'c', '\n'});
 
         assertThat(scan().findings()).hasSize(1);

@@ -43,7 +43,7 @@ class WorkloadCheckersTest {
     }
 
     @Test
-    void bankRejectsMoneyMadeOrAccountsGone() {
+    void bankRejectsWrongTotalAndMissingAccounts() {
         script.call(new BankRead(), balances(Map.of("a", 5L, "b", 6L)));
         script.call(new BankRead(), balances(Map.of("a", 10L)));
 
@@ -51,7 +51,7 @@ class WorkloadCheckersTest {
     }
 
     @Test
-    void lastReadsAreDecidedOnWhenEveryMemberAnsweredAfterTheFaults() {
+    void lastReadsPassOnlyAfterEveryMemberServedFinalRead() {
         script.callAt("n1", new BankRead(), balances(Map.of()));
         script.phase(HistoryLine.Phase.FINAL_READS);
         script.callAt("n2", new BankRead(), balances(Map.of()));
@@ -63,7 +63,7 @@ class WorkloadCheckersTest {
     }
 
     @Test
-    void setAcceptsUnknownAddsBothWays() {
+    void setAcceptsUnknownAddsWhetherOrNotTheyTookEffect() {
         script.call(new SetAdd("s", "1"), new Done());
         script.unknown(script.begin(new SetAdd("s", "2")));
         script.unknown(script.begin(new SetAdd("s", "3")));
@@ -90,7 +90,7 @@ class WorkloadCheckersTest {
     }
 
     @Test
-    void setRejectsAReadThatGoesBack() {
+    void setRejectsElementThatDisappearsAfterBeingRead() {
         script.unknown(script.begin(new SetAdd("s", "1")));
         script.call(new SetRead("s"), new SetElements(List.of("1")));
         script.call(new SetRead("s"), new SetElements(List.of()));
@@ -99,7 +99,7 @@ class WorkloadCheckersTest {
     }
 
     @Test
-    void setRejectsElementsTwiceFromNowhereFailedOrFromTheFuture() {
+    void setRejectsDuplicateUnwrittenFailedAndFutureElements() {
         script.fail(script.begin(new SetAdd("s", "1")));
         script.call(new SetRead("s"), new SetElements(List.of("1", "9", "2", "2")));
         script.call(new SetAdd("s", "2"), new Done());
@@ -111,7 +111,7 @@ class WorkloadCheckersTest {
     }
 
     @Test
-    void setCannotDecideWithoutAReadAfter() {
+    void setIsInconclusiveWithoutReadAfterAdd() {
         script.call(new SetAdd("s", "1"), new Done());
 
         assertThat(set.check(script.history()).kind()).isEqualTo(Verdict.Kind.UNKNOWN);
@@ -128,7 +128,7 @@ class WorkloadCheckersTest {
     }
 
     @Test
-    void lockAcceptsANewHolderOnceTheOldOnesTimeIsOver() {
+    void lockAcceptsNewHolderAfterPreviousHoldExpired() {
         script.call(new LockAcquire("l", "a"), new LockHeld(1, 10 * MILLIS)).waitMillis(10);
         script.call(new LockAcquire("l", "b"), new LockHeld(2, 10 * MILLIS));
 
@@ -144,7 +144,7 @@ class WorkloadCheckersTest {
     }
 
     @Test
-    void lockRejectsAHolderWhileTheOldOneHasExtended() {
+    void lockRejectsNewHolderDuringRenewedHold() {
         script.call(new LockAcquire("l", "a"), new LockHeld(1, 10 * MILLIS));
         script.call(new LockExtend("l", "a"), new LockHeld(1, 30 * MILLIS)).waitMillis(10);
         script.call(new LockAcquire("l", "b"), new LockHeld(2, 10 * MILLIS));
@@ -153,7 +153,7 @@ class WorkloadCheckersTest {
     }
 
     @Test
-    void lockRejectsAFenceThatDoesNotGrow() {
+    void lockRejectsNonIncreasingFencingToken() {
         script.call(new LockAcquire("l", "a"), new LockHeld(2, 5 * MILLIS));
         script.call(new LockRelease("l", "a"), new Done());
         script.call(new LockAcquire("l", "b"), new LockHeld(2, 5 * MILLIS));
@@ -162,16 +162,16 @@ class WorkloadCheckersTest {
     }
 
     @Test
-    void hashesAcceptAgreement() {
+    void hashCheckAcceptsEqualHashes() {
         script.callAt("n1", new HashKv(5), new HashResult(5, 5, 2, 77));
         script.callAt("n2", new HashKv(5), new HashResult(6, 5, 2, 77));
-        script.callAt("n2", new HashKv(5), new HashResult(6, 5, 3, 78)); // compacted further: another hash
+        script.callAt("n2", new HashKv(5), new HashResult(6, 5, 3, 78)); // a later compaction changes the hash
 
         assertThat(hashes.check(script.history()).isValid()).isTrue();
     }
 
     @Test
-    void hashesRejectADifference() {
+    void hashCheckRejectsDifferentHashes() {
         script.callAt("n1", new HashKv(5), new HashResult(5, 5, 2, 77));
         script.callAt("n2", new HashKv(5), new HashResult(5, 5, 2, 78));
 
@@ -179,7 +179,7 @@ class WorkloadCheckersTest {
     }
 
     @Test
-    void hashesCannotDecideWhereAMemberWasNotAsked() {
+    void hashCheckIsInconclusiveWithoutCommonRevision() {
         script.callAt("n1", new HashKv(5), new HashResult(5, 5, 2, 77));
         script.callAt("n2", new HashKv(6), new HashResult(6, 6, 2, 78));
 
