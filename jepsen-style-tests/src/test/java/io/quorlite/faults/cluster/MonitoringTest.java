@@ -33,7 +33,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** What a real Prometheus sees of a cluster, beside what it sees of a real etcd that is used in the same way. */
+/** Compares what a real Prometheus scrapes from a Quorlite cluster and from a real etcd cluster under the same load. */
 @Full
 @RealTime
 class MonitoringTest {
@@ -42,14 +42,14 @@ class MonitoringTest {
     private static final String ETCD = "etcd-reference";
     private static final String OURS = "etcd-ours";
 
-    /** What tells members apart, and so differs. */
+    /** Labels that identify members, and whose values therefore differ between the clusters. */
     private static final Set<String> IDENTITIES = Set.of("instance", "job", "cluster", "To", "From");
 
-    /** Panels of the exported dashboard that show nothing while nothing is wrong, and before the first backup. */
+    /** Panels of the exported dashboard that are empty for a healthy cluster before its first backup. */
     private static final Set<String> EMPTY_AT_FIRST = Set.of("Refused or failed a second", "Last backup");
 
     @Test
-    void whateverHasDataWithEtcdHasDataHere() throws Exception {
+    void etcdDashboardsAndAlertsWorkWithQuorlite() throws Exception {
         assumeTrue(Prometheus.program("prometheus").isPresent(), Prometheus.MISSING);
         assumeTrue(RealEtcd.programs().isPresent(), RealEtcd.MISSING);
         List<ManagedChannel> channels = new ArrayList<>();
@@ -78,7 +78,7 @@ class MonitoringTest {
                         () -> Set.of("ok")
                                 .equals(new HashSet<>(prometheus.rules().values())));
                 assertThat(prometheus.rules()).containsKeys("etcdMembersDown", "QuorliteNodeAway");
-                Waiting.until( // a busy machine answers late once: that alert is there for a second, and never fires
+                Waiting.until( // a slow response on a busy machine can make an alert pending for a moment
                         "no alert",
                         LIMIT,
                         () -> prometheus
@@ -97,7 +97,10 @@ class MonitoringTest {
         }
     }
 
-    /** The exported configuration, with etcd and its rules added, and read every second. */
+    /**
+     * Writes the exported configuration with etcd's targets and rules added and a 1 s scrape interval, and returns its
+     * folder.
+     */
     private static Path configure(AgentCluster cluster, List<RealEtcd> etcd) throws Exception {
         Path folder = cluster.folder().resolve("monitoring");
         cluster.node(1).ok("monitoring", "export", "--dir", folder.toString(), "--cluster", "ours");
@@ -145,7 +148,7 @@ class MonitoringTest {
         }
     }
 
-    /** By expression, the series that have a value with etcd and none here. */
+    /** Returns the series that have a value for etcd but not for Quorlite, by expression. */
     private static Map<String, Set<String>> missing(RunningPrometheus prometheus) throws Exception {
         Map<String, Set<String>> missing = new TreeMap<>();
         List<String> theirs = EtcdMixin.queries(ETCD);
@@ -169,7 +172,7 @@ class MonitoringTest {
             if (!Double.isNaN(sample.value())) {
                 Map<String, String> labels = new TreeMap<>(sample.labels());
                 labels.replaceAll((name, value) -> IDENTITIES.contains(name) ? "…" : value);
-                labels.remove("cluster"); // which the exported configuration adds
+                labels.remove("cluster"); // added by the exported configuration
                 series.add(labels.toString());
             }
         }
@@ -190,7 +193,7 @@ class MonitoringTest {
         }
     }
 
-    /** The titles of those of the exported dashboard in which an expression has no data. */
+    /** Returns the titles of the exported dashboard's panels that have an expression without data. */
     private static Set<String> emptyPanels(RunningPrometheus prometheus, Path folder) throws Exception {
         Set<String> empty = new HashSet<>();
         String dashboard = Files.readString(folder.resolve("monitoring/quorlite-dashboard.json"));
@@ -229,7 +232,7 @@ class MonitoringTest {
                         .anyMatch(sample -> "n3".equals(sample.labels().get("instance"))));
     }
 
-    /** By a program, which needs no words: each line is an object. */
+    /** Waits until the JSON log has a structured event for the lost member. */
     private static void awaitLossIsLogged(AgentNode node) throws Exception {
         Waiting.until("the loss in the log", LIMIT, () -> {
             for (String line : Files.readAllLines(node.directory().resolve("node.log"))) {

@@ -21,7 +21,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
-/** A user comes from a real etcd, and leaves for another. */
+/** Imports data from a real etcd and exports it to another. */
 @Full
 @RealTime
 @SafetyVerdict
@@ -32,7 +32,7 @@ class MovingTest {
     private static final ByteString EVERYTHING = ByteString.copyFrom(new byte[1]);
 
     @Test
-    void allKeysComeFromAnEtcdAndGoToAnother() throws Exception {
+    void importsAllKeysFromEtcdAndExportsThemToAnother() throws Exception {
         assumeTrue(RealEtcd.programs().isPresent(), RealEtcd.MISSING);
         try (AgentCluster cluster = AgentCluster.of(1);
                 RealEtcd old = RealEtcd.start(cluster.folder().resolve("old"));
@@ -75,7 +75,7 @@ class MovingTest {
                 from.pki("client.key").toString());
     }
 
-    /** As the command says that it is to be done. */
+    /** Raises the revision above etcd's through a backup and restore, as the output of {@code import} advises. */
     private static void revisionsGoOnBehindThoseOfTheEtcd(AgentNode node, AgentCluster cluster) throws Exception {
         String backup = cluster.folder().resolve("moved.db").toString();
         node.ok("backup", "create", "-f", backup);
@@ -83,7 +83,7 @@ class MovingTest {
         assertThat(node.status().get("revision").getAsLong()).isGreaterThan(KEYS + 1);
     }
 
-    /** One in a hundred keys has a lease. */
+    /** Writes the test keys, one in a hundred with a lease, and returns the contents. */
     private static Map<String, String> fill(ManagedChannel channel) {
         long lease = LeaseGrpc.newBlockingStub(channel)
                 .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(5_000).build())
@@ -99,7 +99,7 @@ class MovingTest {
         return contents(channel);
     }
 
-    /** What each key has, and its lease. */
+    /** Returns the value and lease of each key. */
     private static Map<String, String> contents(ManagedChannel channel) {
         Map<String, String> contents = new TreeMap<>();
         for (KeyValue kv : KVGrpc.newBlockingStub(channel)

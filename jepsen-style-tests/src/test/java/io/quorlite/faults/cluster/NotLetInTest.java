@@ -15,7 +15,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Whoever is not let in is told why, with a code of its own, and leaves no trace: not in the cluster, not on its host. */
+/**
+ * A rejected join reports the reason with a specific exit code, and changes neither the cluster nor the joining host.
+ */
 @Full
 @RealTime
 class NotLetInTest {
@@ -41,7 +43,7 @@ class NotLetInTest {
     }
 
     @Test
-    void eachIsToldWhyAndLeavesNoTrace() throws Exception {
+    void rejectedJoinReportsReasonAndLeavesNoTrace() throws Exception {
         String shortLived = n1.token("--ttl", "1s");
         AgentNode n2 = cluster.node(2);
         String used = n1.token();
@@ -69,7 +71,7 @@ class NotLetInTest {
     private void namesAndAddressesOfOthersAreTaken(String token) throws Exception {
         Command name = n3.exits(CONFLICT, "join", token, "--name", "n2", "--advertise", n3.address());
         assertThat(name.err()).contains("The name n2 is taken by a member");
-        // n2 has its ports on its own address, so another listens elsewhere and claims to be reached there
+        // A member already binds the ports of this address, so listen on another address and only advertise this one.
         Command address = n3.exits(
                 CONFLICT,
                 "join",

@@ -16,10 +16,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A watch on everything at one node, over a connection of its own that is made once and never again: gRPC does not try a broken stream
- * a second time.
- */
+/** A watch on all keys of one node, on its own connection. It never reconnects, so any interruption is visible. */
 @SafetyVerdict
 final class OpenWatch implements AutoCloseable {
     private final AgentNode node;
@@ -28,7 +25,7 @@ final class OpenWatch implements AutoCloseable {
     private final Map<String, Long> seen = new ConcurrentHashMap<>();
     private volatile @Nullable String ended;
 
-    /** With the client certificate that {@code node} has now. */
+    /** Opens the watch with the node's current client certificate. */
     OpenWatch(AgentNode node) throws IOException {
         this.node = node;
         this.channel =
@@ -38,7 +35,7 @@ final class OpenWatch implements AutoCloseable {
             public void onNext(WatchResponse response) {
                 if (response.getCanceled()) {
                     ended = response.getCompactRevision() > 0
-                            ? "compacted to " + response.getCompactRevision() // which clients know by the number
+                            ? "compacted to " + response.getCompactRevision() // clients detect compaction by this field
                             : "cancelled: " + response.getCancelReason();
                 }
                 for (Event event : response.getEventsList()) {
@@ -65,12 +62,12 @@ final class OpenWatch implements AutoCloseable {
                 .build());
     }
 
-    /** How it ended; null while it goes on. */
+    /** Returns why the watch ended, or null while it is open. */
     @Nullable String ended() {
         return ended;
     }
 
-    /** Until it has told of all of {@code written}, by their revisions. */
+    /** Waits until the watch has delivered every key of {@code written} at its revision. */
     void awaitAll(Map<String, Long> written) throws InterruptedException {
         Waiting.until("the watch at " + node.name() + " to tell everything", Duration.ofSeconds(60), () -> {
             if (ended != null) {

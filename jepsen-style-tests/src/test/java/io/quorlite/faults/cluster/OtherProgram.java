@@ -7,11 +7,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Launchers of this build in directories of their own: another program to a node. */
+/** Copies of this build's launcher in separate directories, which a node treats as different binaries. */
 final class OtherProgram {
     private OtherProgram() {}
 
-    /** The same program at another place. */
+    /** Copies the launcher into a new directory, and returns the copy. */
     static Path beside(AgentCluster cluster, String name) throws IOException {
         Path program = Files.createDirectories(cluster.folder().resolve(name));
         Files.createSymbolicLink(
@@ -21,7 +21,7 @@ final class OtherProgram {
         return Files.copy(Launcher.path(), program.resolve("bin/node-agent"));
     }
 
-    /** Has the node do something else than to run. */
+    /** Edits the launcher so that its {@code run} command executes {@code script} instead of starting a node. */
     static Path instead(Path program, String script) throws IOException {
         String text = Files.readString(program);
         assertThat(text).contains("  run) jvm node");

@@ -22,7 +22,7 @@ import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
-/** A company's CA and one below it, which a user brings to {@code init}; its owner can sign whatever a test needs. */
+/** A user-provided root CA and intermediate CA for {@code init}. Tests can issue arbitrary certificates with it. */
 final class OwnAuthority {
     private final X509Certificate root;
     private final X509Certificate certificate;
@@ -34,7 +34,7 @@ final class OwnAuthority {
         this.key = key;
     }
 
-    /** A new root, and an intermediate CA below it. */
+    /** Creates a root CA and an intermediate CA. */
     static OwnAuthority belowARoot() throws Exception {
         KeyPair rootKeys = LeafCertificates.newKeys();
         KeyPair keys = LeafCertificates.newKeys();
@@ -65,12 +65,12 @@ final class OwnAuthority {
         return root;
     }
 
-    /** The one that signs. */
+    /** Returns the certificate of the intermediate CA, which signs leaf certificates. */
     X509Certificate certificate() {
         return certificate;
     }
 
-    /** What the file behind {@code --ca-cert} holds: the one that signs, and the one above. */
+    /** Returns the contents of the {@code --ca-cert} file: the intermediate and the root certificate. */
     String certificatePem() {
         return Pem.of(List.of(certificate, root));
     }
@@ -79,12 +79,12 @@ final class OwnAuthority {
         return Pem.of(key);
     }
 
-    /** As a member would have it, good for a day. */
+    /** Issues a certificate that is valid for one day from now. */
     Credentials issue(LeafIdentity identity) throws Exception {
         return issue(identity, Instant.now());
     }
 
-    /** @param from its day begins here; it is valid a little earlier */
+    /** Issues a certificate that is valid for one day after {@code from}, and backdated slightly. */
     Credentials issue(LeafIdentity identity, Instant from) throws Exception {
         KeyPair keys = LeafCertificates.newKeys();
         ClusterAuthority authority = ClusterAuthority.load(Pem.of(List.of(certificate)), keyPem(), Instant.now());

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Two members, 100 and 101, each a socket that this test holds. */
+/** Tests the link proxies with two fake members, 100 and 101, which are plain server sockets. */
 @RealTime
 @SingleJdk
 class PeerNetworkTest {
@@ -42,7 +42,7 @@ class PeerNetworkTest {
     }
 
     @Test
-    void holdsOneDirectionAndDeliversWhatItHeldWhenHealed() throws IOException {
+    void blocksOneDirectionAndDeliversBufferedDataAfterHeal() throws IOException {
         try (Socket unused = dial(1, 0);
                 Socket dialer = dial(0, 1);
                 Socket accepted = second.accept()) {
@@ -63,7 +63,7 @@ class PeerNetworkTest {
     }
 
     @Test
-    void breaksConnectionsOnBothSides() throws IOException {
+    void resetsConnectionsOnBothSides() throws IOException {
         try (Socket unused = dial(1, 0);
                 Socket dialer = dial(0, 1);
                 Socket accepted = second.accept()) {
@@ -78,7 +78,7 @@ class PeerNetworkTest {
         }
     }
 
-    /** A connection that begins as a member's does: with a hello that names both. */
+    /** Connects as a member would, with a hello message that contains both member ids. */
     private Socket dial(int from, int to) throws IOException {
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), network.port(to));
         ByteBuffer hello = ByteBuffer.allocate(32);

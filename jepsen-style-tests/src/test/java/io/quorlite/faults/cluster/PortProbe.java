@@ -23,13 +23,16 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
-/** A stranger at one of a node's TCP ports: believes whoever answers, says the right words, and tells what came of it. */
+/**
+ * A test client for a node's TCP ports. It trusts any server, sends a valid first message, and reports whether it was
+ * admitted.
+ */
 final class PortProbe {
     private static final int ANSWER_MILLIS = 30_000;
     private static final int HELLO_BYTES = 32;
     private static final int HELLO_MAGIC = 0x514C5250;
 
-    /** What a node listens on, and what is said there first. */
+    /** A node's ports, each with the first message of its protocol. */
     enum Port {
         PEER(2380),
         ETCD(2379),
@@ -65,7 +68,12 @@ final class PortProbe {
 
     private static final String WELCOME = "welcome";
 
-    /** @param answer what was said, or how the connection ended */
+    /**
+     * The result of a probe.
+     *
+     * @param letIn whether the node admitted the client
+     * @param answer the response, or how the connection ended
+     */
     record Outcome(boolean letIn, String answer) {
         private static Outcome of(String answer) {
             return new Outcome(answer.equals(WELCOME) || answer.startsWith("HTTP/1.1 200"), answer);
@@ -75,18 +83,25 @@ final class PortProbe {
     private final String address;
     private final LeafIdentity node;
 
-    /** @param node who lives at {@code address} */
+    /**
+     * Creates a probe.
+     *
+     * @param node the identity of the node at {@code address}
+     */
     PortProbe(String address, LeafIdentity node) {
         this.address = address;
         this.node = node;
     }
 
-    /** Comes with {@code credentials}, or with none, and says that it is {@code claimed}. */
+    /**
+     * Connects with {@code credentials}, or without a certificate if they are null, and claims the identity
+     * {@code claimed}.
+     */
     Outcome knock(Port port, @Nullable Credentials credentials, LeafIdentity claimed) {
         return knock(port, context(credentials), claimed);
     }
 
-    /** The same with a context that may have been here before, and goes on with its session where it can. */
+    /** Connects with an existing TLS context, which resumes an earlier session if possible. */
     Outcome knock(Port port, SSLContext context, LeafIdentity claimed) {
         try (SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket(address, port.number)) {
             socket.setSoTimeout(ANSWER_MILLIS);
@@ -98,7 +113,7 @@ final class PortProbe {
         }
     }
 
-    /** In plain text. */
+    /** Connects in plaintext. */
     Outcome knockInClear(Port port, LeafIdentity claimed) {
         try (Socket socket = new Socket(address, port.number)) {
             socket.setSoTimeout(ANSWER_MILLIS);
@@ -117,8 +132,8 @@ final class PortProbe {
     }
 
     /**
-     * Offers nothing newer than {@code version} (0x0302 is TLS 1.1, 0x0303 is 1.2) and returns the first record that comes back: its type
-     * and, of an alert, its description.
+     * Sends a ClientHello for at most {@code version} (0x0302 is TLS 1.1, 0x0303 is TLS 1.2). Returns the type of the
+     * first response record, with the description code for an alert.
      */
     String offer(Port port, int version) throws IOException {
         try (Socket socket = new Socket(address, port.number)) {
@@ -142,7 +157,7 @@ final class PortProbe {
                 store.load(null, null);
                 store.setKeyEntry(
                         "k", credentials.key(), new char[0], credentials.chain().toArray(X509Certificate[]::new));
-                // the plain one shows its certificate whomever the server says it believes
+                // Present the certificate regardless of which CAs the server accepts.
                 KeyManagerFactory factory = KeyManagerFactory.getInstance("SunX509");
                 factory.init(store, new char[0]);
                 keys = new KeyManager[] {new ShowAlways(factory)};
@@ -167,7 +182,10 @@ final class PortProbe {
                 .array();
     }
 
-    /** RFC 4346 and 5246, 7.4.1.2: no client of today's says that it has nothing better. */
+    /**
+     * Builds a ClientHello by hand (RFC 4346 and 5246, section 7.4.1.2), because modern clients do not offer only old
+     * versions.
+     */
     private static byte[] clientHello(int version) {
         try {
             ByteArrayOutputStream body = new ByteArrayOutputStream();
@@ -199,7 +217,7 @@ final class PortProbe {
                 0,
                 2,
                 1,
-                0, // points as they are
+                0, // uncompressed points
                 0,
                 13,
                 0,

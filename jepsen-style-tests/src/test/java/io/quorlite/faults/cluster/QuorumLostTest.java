@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** A majority is lost for good, and a user recovers what is left with the commands as they are typed. */
+/** Recovers a cluster through the CLI after a permanent loss of quorum. */
 @Full
 @RealTime
 @SafetyVerdict
@@ -25,7 +25,7 @@ class QuorumLostTest {
     private static final int CONFLICT = 9;
 
     @Test
-    void theLongestLogThatIsLeftBecomesTheClusterAndTheOthersJoinItAgain() throws Exception {
+    void memberWithLongestLogFormsNewClusterAndOthersRejoin() throws Exception {
         try (AgentCluster cluster = AgentCluster.of(3)) {
             AgentNode n1 = cluster.node(1);
             AgentNode n2 = cluster.node(2);
@@ -33,7 +33,7 @@ class QuorumLostTest {
             Map<String, Long> acknowledged = new TreeMap<>(written("all", cluster.nodes(1, 2, 3)));
             n3.kill();
             acknowledged.putAll(written("without-n3", cluster.nodes(1, 2)));
-            n1.kill(); // for good: its host is gone, and with it the majority
+            n1.kill(); // permanently: the host is lost, and with it the quorum
 
             shorterLogsAndRunningReplicasAreRefused(n2, n3);
             String oldCluster = clusterOf(n3);
@@ -53,9 +53,9 @@ class QuorumLostTest {
         }
     }
 
-    /** A majority is left behind, and comes back when the one that was recovered works already. */
+    /** The former majority restarts after the recovered node is already serving. */
     @Test
-    void theMajorityThatWasLeftBehindDoesNotFormTheOldClusterAgain() throws Exception {
+    void formerMajorityDoesNotReviveOldCluster() throws Exception {
         try (AgentCluster cluster = AgentCluster.of(3)) {
             AgentNode n1 = cluster.node(1);
             for (AgentNode node : cluster.nodes()) {
@@ -117,7 +117,7 @@ class QuorumLostTest {
         n2.forgetChannel();
     }
 
-    /** With its old data one of them does not run any more, also where it cannot ask the new one again. */
+    /** Checks that a member with old data refuses to start, even after the new cluster has become unreachable. */
     private static void theOldMembersCannotComeBack(AgentNode n2, AgentNode n3) throws Exception {
         String over = "is over: n2 (" + n2.address() + ":2380) was made a cluster of its own";
         assertThat(n3.exits(CONFLICT, "start").err()).contains(over, "node-agent join --reset <token>");

@@ -34,8 +34,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 /**
- * The clients of the fault injection on the nodes of an {@link AgentCluster} whose store is empty: puts, transactions, leases,
- * compactions and watches, few of each, all written down and judged at the end.
+ * A light fault-injection workload on an initially empty {@link AgentCluster}: puts, transactions, leases, compactions
+ * and watches. Its history is recorded, and checked at the end.
  */
 @SafetyVerdict
 final class RecordedLoad implements Worker.Cluster, AutoCloseable {
@@ -43,7 +43,7 @@ final class RecordedLoad implements Worker.Cluster, AutoCloseable {
     private static final int WATCHES = 2;
     private static final Duration CALL_LIMIT = Duration.ofSeconds(2);
     private static final long SETTLE_SECONDS = 30;
-    private static final long LEASE_BOUND_NANOS = TimeUnit.SECONDS.toNanos(10); // both cores belong to other tests, too
+    private static final long LEASE_BOUND_NANOS = TimeUnit.SECONDS.toNanos(10); // generous: other tests share the CPU
     private static final long SEARCH_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
 
     private final RunFolder left;
@@ -55,7 +55,7 @@ final class RecordedLoad implements Worker.Cluster, AutoCloseable {
     private final long seed = Seeds.first();
     private int workers;
 
-    /** Begins. One for each cluster. */
+    /** Starts the load. Use at most one per cluster. */
     RecordedLoad(AgentCluster cluster, List<AgentNode> nodes) throws IOException, InterruptedException {
         left = RunFolder.create(folder(cluster));
         history = HistoryRecorder.create(left.history(), System::nanoTime);
@@ -81,7 +81,7 @@ final class RecordedLoad implements Worker.Cluster, AutoCloseable {
         crew.start("compactor", 1_000, new Compacting(worker())::step);
     }
 
-    /** Where everything is written down. */
+    /** Returns the folder of the recorded history. */
     static Path folder(AgentCluster cluster) {
         return cluster.folder().resolve("load");
     }
@@ -90,7 +90,7 @@ final class RecordedLoad implements Worker.Cluster, AutoCloseable {
         return new Worker(history, this, new Random(seed + ++workers), CALL_LIMIT);
     }
 
-    /** Ends the load, once all nodes are there again, and finds nothing wrong with what was seen. */
+    /** Stops the load and asserts that all checkers pass. All nodes must be running. */
     void judge() throws IOException, InterruptedException {
         crew.stop();
         List<Integer> nodes = IntStream.range(0, size()).boxed().toList();
@@ -108,7 +108,9 @@ final class RecordedLoad implements Worker.Cluster, AutoCloseable {
         assertThat(verdicts).as("what was seen with seed " + seed).allMatch(Verdict::isValid);
     }
 
-    /** Not of a node that goes or comes, nor an answer about leases and revisions. */
+    /**
+     * Returns whether a call failed with an error that is neither retriable nor an expected lease or revision error.
+     */
     private static boolean failedForGood(Operation call) {
         Failure failure = call.failure();
         return failure != null

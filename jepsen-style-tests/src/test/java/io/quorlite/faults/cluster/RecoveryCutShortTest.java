@@ -14,16 +14,19 @@ import io.quorlite.testing.SafetyVerdict;
 import java.nio.file.Files;
 import org.junit.jupiter.api.Test;
 
-/** {@code recover force-single} that ended when the data was a new cluster's, and before it came to the certificates. */
+/**
+ * A {@code recover force-single} that is interrupted after it has converted the data, but before it has replaced the
+ * certificates.
+ */
 @Full
 @RealTime
 @SafetyVerdict
 class RecoveryCutShortTest {
     private static final long NEW_CLUSTER = 0x4711;
-    private static final String PATIENCE = "110s"; // how long a start takes is another test's affair
+    private static final String PATIENCE = "110s"; // generous: startup time is tested elsewhere
 
     @Test
-    void theNextStartLetsNobodyInWithACertificateOfTheOldCluster() throws Exception {
+    void nextStartRejectsCertificatesOfOldCluster() throws Exception {
         try (AgentCluster cluster = AgentCluster.of(1, "--timeout", PATIENCE)) {
             AgentNode node = cluster.node(1);
             Credentials operator = credentials(node, "admin");

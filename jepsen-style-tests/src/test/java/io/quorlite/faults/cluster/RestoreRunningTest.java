@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Something went wrong, and nobody wants to stop the cluster to go back to yesterday. */
+/** Restores a backup into a running cluster. */
 @Full
 @RealTime
 @SafetyVerdict
@@ -23,7 +23,7 @@ class RestoreRunningTest {
     private static final int WRITES = Effort.of(100);
 
     @Test
-    void allNodesGoBackToTheBackupWhileClientsWrite() throws Exception {
+    void restoresAllNodesWhileClientsWrite() throws Exception {
         try (AgentCluster cluster = AgentCluster.of(3)) {
             AgentNode n1 = cluster.node(1);
             AgentNode away = cluster.node(3);

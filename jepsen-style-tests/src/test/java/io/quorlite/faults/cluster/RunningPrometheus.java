@@ -23,14 +23,14 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
-/** A real Prometheus on a loopback port of its own, with its data beside its configuration. */
+/** A real Prometheus on a free loopback port, which keeps its data in its configuration folder. */
 final class RunningPrometheus implements AutoCloseable {
     private final Process process;
     private final int port;
     private final Path log;
     private final HttpClient client = HttpClient.newHttpClient();
 
-    /** One value that an expression has. */
+    /** One sample of a query result. */
     record Sample(Map<String, String> labels, double value) {}
 
     private RunningPrometheus(Process process, int port, Path log) {
@@ -39,7 +39,11 @@ final class RunningPrometheus implements AutoCloseable {
         this.log = log;
     }
 
-    /** @param configuration a file in {@code folder} */
+    /**
+     * Starts Prometheus and waits until it is ready.
+     *
+     * @param configuration the name of a file in {@code folder}
+     */
     static RunningPrometheus start(Path folder, String configuration) throws IOException, InterruptedException {
         int port = FreePorts.drawOne();
         Path log = folder.resolve("prometheus.log");
@@ -101,7 +105,7 @@ final class RunningPrometheus implements AutoCloseable {
         return samples;
     }
 
-    /** How each rule is, by its name: {@code ok} once it was evaluated without an error. */
+    /** Returns each rule's health by name, which is {@code ok} after an evaluation without errors. */
     Map<String, String> rules() throws IOException, InterruptedException {
         Map<String, String> rules = new TreeMap<>();
         for (JsonElement group : data("/api/v1/rules").getAsJsonArray("groups")) {

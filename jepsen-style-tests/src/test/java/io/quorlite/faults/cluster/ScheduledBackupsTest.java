@@ -14,24 +14,25 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Three nodes that make backups by themselves. */
+/** Scheduled backups on three nodes. */
 @Full
 @RealTime
 class ScheduledBackupsTest {
-    /** Others give a member that was killed over a backup a minute to end it. */
+    /** After a member is killed during a backup, the others wait a minute before they take over. */
     private static final Duration LIMIT = Duration.ofMinutes(3);
 
     @Test
-    void oneNodeMakesThemAnotherWhenItIsGoneAndAFailureIsLoud() throws Exception {
+    void scheduledBackupsFailOverToAnotherNodeAndWarnOnFailure() throws Exception {
         try (AgentCluster cluster = AgentCluster.of(3)) {
             AgentNode leader = cluster.leader();
             assertThat(leader.ok("backup", "schedule").out()).contains("12 h, and the newest 5 are kept");
 
             leader.ok("backup", "schedule", "--every", "5s", "--keep", "2");
-            AgentNode maker = cluster.node(maker(leader, leader.name())); // which has other work
+            // the leader is busy, so a follower creates the backups
+            AgentNode maker = cluster.node(maker(leader, leader.name()));
             String first = last(leader).get("file").getAsString();
             Waiting.until("the oldest to go", LIMIT, () -> !Files.exists(Path.of(first)));
-            assertThat(files(maker)).hasSizeBetween(1, 3); // a new one is there before an old one goes
+            assertThat(files(maker)).hasSizeBetween(1, 3); // a new backup is created before an old one is deleted
             assertThat(maker.ok("backup", "list").out()).contains(maker.directory() + "/backups/scheduled-");
 
             maker.kill();
@@ -51,7 +52,7 @@ class ScheduledBackupsTest {
         }
     }
 
-    /** Who made the newest one, once that is not {@code former}, as any member knows it. */
+    /** Waits until the newest backup comes from a node other than {@code former}, and returns that node's name. */
     private static String maker(AgentNode asked, String former) throws Exception {
         String[] maker = {former};
         Waiting.until("a backup", LIMIT, () -> {

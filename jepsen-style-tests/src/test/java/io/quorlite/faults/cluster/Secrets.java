@@ -23,13 +23,16 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** What a cluster must tell nobody, in each form in which it could slip out; texts are taken as ISO 8859-1, so bytes count, too. */
+/**
+ * Searches for a cluster's secrets in every encoding in which they could leak. Text is read as ISO 8859-1, so raw bytes
+ * match too.
+ */
 final class Secrets {
     private static final String KEY_FILE = ".*\\.key|kek";
 
     private Secrets() {}
 
-    /** Each secret under words that say which it is. */
+    /** Returns every encoding of every secret, keyed by a description. */
     static Map<String, String> of(List<AgentNode> nodes, List<String> tokens, OwnAuthority authority) throws Exception {
         Map<String, String> secrets = new TreeMap<>();
         for (String token : tokens) {
@@ -55,12 +58,12 @@ final class Secrets {
         return secrets;
     }
 
-    /** The number itself: each encoding of the key holds it. */
+    /** Adds a private key's scalar, which every encoding of the key contains. */
     private static void addKey(Map<String, String> secrets, String what, PrivateKey key) {
         byte[] number = ((ECPrivateKey) key).getS().toByteArray();
         add(secrets, what, Arrays.copyOfRange(number, Math.max(0, number.length - 24), number.length));
         String[] pem = Pem.of(key).split("\n");
-        secrets.put(what + " in PEM", pem[2]); // of its lines the one with nothing but the key in it
+        secrets.put(what + " in PEM", pem[2]); // the PEM line that contains only key material
         secrets.put(what + " in decimal", new BigInteger(1, number).toString());
     }
 
@@ -78,7 +81,7 @@ final class Secrets {
         assertThat(text.contains("PRIVATE KEY")).as("a key in " + where).isFalse();
     }
 
-    /** Of all that a node has on disk; a key file holds keys, and its own alone. */
+    /** Asserts that no file in the node's data directory contains a secret, except the key files. */
     static void assertOnlyKeyFilesHold(AgentNode node, Map<String, String> secrets) throws IOException {
         try (Stream<Path> files = Files.walk(node.directory())) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
@@ -89,7 +92,7 @@ final class Secrets {
         }
     }
 
-    /** Empty where the node, which runs, has taken the file away meanwhile. */
+    /** Returns a file's contents, or an empty string if the running node has just deleted it. */
     private static String content(Path file) throws IOException {
         try {
             return new String(Files.readAllBytes(file), StandardCharsets.ISO_8859_1);
@@ -98,7 +101,7 @@ final class Secrets {
         }
     }
 
-    /** The permissions of what is called so, or ends so, in {@code folder}. */
+    /** Returns the permissions of the entries of {@code folder} whose names end with one of {@code endings}. */
     static Set<String> modes(Path folder, String... endings) throws IOException {
         Set<String> modes = new TreeSet<>();
         try (Stream<Path> files = Files.list(folder)) {

@@ -37,8 +37,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
 /**
- * The life of one cluster's certificates, by the commands that a user types: three nodes below a company's own CA, watched and written to all
- * the while. The steps build on each other.
+ * The certificate lifecycle through the CLI, on three nodes with a user-provided CA, under continuous writes and
+ * watches. The tests build on each other.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Full
@@ -62,9 +62,9 @@ class SecuredClusterTest {
         Path certificate = Files.writeString(cluster.folder().resolve("company.crt"), authority.certificatePem());
         Path key = Files.writeString(cluster.folder().resolve("company.key"), authority.keyPem());
         for (AgentNode node : cluster.nodes(1, 2, 3)) {
-            node.environment("NODE_AGENT_LOG_LEVEL", "debug"); // nothing secret may be said at that level either
+            node.environment("NODE_AGENT_LOG_LEVEL", "debug"); // even debug logs must contain no secrets
             node.environment(
-                    "NODE_AGENT_ELECTION_TIMEOUT", "3s"); // an election on a busy machine is another test's affair
+                    "NODE_AGENT_ELECTION_TIMEOUT", "3s"); // avoid spurious elections on a busy machine
         }
         cluster.node(1).init("--ca-cert", certificate.toString(), "--ca-key", key.toString());
         for (AgentNode node : cluster.nodes(2, 3)) {
@@ -94,17 +94,17 @@ class SecuredClusterTest {
         }
     }
 
-    // ---- an authority of one's own
+    // ---- a user-provided CA
 
     @Test
     @Order(1)
-    void theCompanysIntermediateAuthoritySignsForEveryNodeAndIsAllThatIsBelieved() throws Exception {
+    void providedIntermediateCaSignsAllNodesAndIsTheOnlyTrustedCa() throws Exception {
         for (AgentNode node : cluster.nodes(1, 2, 3)) {
             assertThat(Pem.certificates(Files.readString(node.pki("ca.crt")))).containsExactly(authority.certificate());
             shown(node).verify(authority.certificate().getPublicKey());
             assertThat(node.pki("given-ca.key")).doesNotExist();
         }
-        // another member of the family: signed by the root, as the cluster's own authority is
+        // Another intermediate CA with the same subject name, below a different root.
         OwnAuthority cousin = OwnAuthority.belowARoot();
         assertThat(probe.knock(Port.ETCD, cousin.issue(client()), client()).letIn())
                 .isFalse();
@@ -118,7 +118,7 @@ class SecuredClusterTest {
 
     @Test
     @Order(2)
-    void letsInWhoHasTheRightCertificate() throws Exception {
+    void admitsValidCertificates() throws Exception {
         for (Port port : PORTS) {
             assertThat(probe.knock(port, authority.issue(member()), member()))
                     .as("a member at " + port)
@@ -130,7 +130,7 @@ class SecuredClusterTest {
 
     @Test
     @Order(3)
-    void refusesEverybodyElseAtEveryPort() throws Exception {
+    void rejectsInvalidCredentialsOnEveryPort() throws Exception {
         Instant now = Instant.now();
         Map<String, Credentials> strangers = new TreeMap<>();
         strangers.put("of another CA", OwnAuthority.belowARoot().issue(member()));
@@ -149,10 +149,10 @@ class SecuredClusterTest {
         assertRefused(Port.PEER, "another member", probe.knock(Port.PEER, authority.issue(other), member()));
     }
 
-    /** A clock ten minutes ahead issued it. */
+    /** Simulates an issuer whose clock is ten minutes ahead. */
     @Test
     @Order(3)
-    void doesNotMindACertificateThatIsTenMinutesEarly() throws Exception {
+    void toleratesTenMinutesOfClockSkewInCertificates() throws Exception {
         Credentials early = authority.issue(member(), Instant.now().plus(Duration.ofMinutes(10)));
         for (Port port : PORTS) {
             assertThat(probe.knock(port, early, member())).as("at " + port).matches(Outcome::letIn);
@@ -161,7 +161,7 @@ class SecuredClusterTest {
 
     @Test
     @Order(3)
-    void speaksNoOldTls() throws Exception {
+    void rejectsOldTlsVersions() throws Exception {
         String protocolVersion = "alert 70"; // RFC 5246 7.2.2
         for (Port port : PORTS) {
             assertThat(probe.offer(port, 0x0302)).as("TLS 1.1 at " + port).isEqualTo(protocolVersion);
@@ -197,7 +197,7 @@ class SecuredClusterTest {
 
     @Test
     @Order(5)
-    void rotateCaCanBeUndoneBeforeTheOldOneIsDropped() throws Exception {
+    void caRotationCanBeUndoneDuringGracePeriod() throws Exception {
         Credentials old = authority.issue(client());
         cluster.node(2).ok("certs", "rotate-ca", "--keep-old", "1h");
         Waiting.until("the grace period", LIMIT, SecuredClusterTest::isWaitedOut);
@@ -222,7 +222,7 @@ class SecuredClusterTest {
 
     @Test
     @Order(6)
-    void rotateCaToItsEndShutsTheOldOneOut() throws Exception {
+    void completedCaRotationRejectsOldCertificates() throws Exception {
         Map<Port, SSLContext> old = new TreeMap<>();
         for (Port port : PORTS) {
             old.put(port, PortProbe.context(authority.issue(member())));
@@ -242,7 +242,7 @@ class SecuredClusterTest {
                     .extracting(one -> SpkiPin.of(one).toString())
                     .isEqualTo(now);
         }
-        for (Port port : PORTS) { // a session from before counts no more than the certificate that it began with
+        for (Port port : PORTS) { // resuming a TLS session must not bypass the certificate check
             assertRefused(port, "of the old CA", probe.knock(port, Objects.requireNonNull(old.get(port)), member()));
         }
         nothingWasNoticed();
@@ -250,7 +250,7 @@ class SecuredClusterTest {
 
     @Test
     @Order(7)
-    void aRevokedNodeIsShutOutAtEveryPort() throws Exception {
+    void rejectsRevokedNodeOnEveryPort() throws Exception {
         AgentNode revoked = cluster.node(3);
         LeafIdentity its = LeafIdentity.of(shown(revoked)).orElseThrow();
         Map<String, Credentials> shown = new TreeMap<>();
@@ -277,19 +277,19 @@ class SecuredClusterTest {
         }
         Waiting.until("its living connections to end", LIMIT, () -> isCutOff(revoked));
         assertThat(cluster.node(1).ok("certs", "status").out()).contains("revoked");
-        for (int i : new int[] {0, 1}) { // the two that are left serve, and their clients notice nothing
+        for (int i : new int[] {0, 1}) { // the remaining two nodes keep serving their watches
             assertThat(watches.get(i).ended()).isNull();
         }
         writes.awaitMore(20);
     }
 
-    // ---- what nobody may read
+    // ---- secrets
 
     @Test
     @Order(8)
-    void neitherLogNorDiskTellsASecret() throws Exception {
+    void logsAndDataFilesContainNoSecrets() throws Exception {
         writes.close();
-        tokens.add(cluster.node(1).token()); // one that is still good
+        tokens.add(cluster.node(1).token()); // a token that is still valid
         Map<String, String> secrets = Secrets.of(cluster.nodes(1, 2, 3), tokens, authority);
         assertThat(secrets).hasSizeGreaterThan(10);
         for (AgentNode node : cluster.nodes(1, 2, 3)) {
@@ -305,7 +305,7 @@ class SecuredClusterTest {
 
     @Test
     @Order(8)
-    void nobodyElseMayReadKeys() throws Exception {
+    void otherUsersCannotReadKeysOrData() throws Exception {
         for (AgentNode node : cluster.nodes(1, 2, 3)) {
             Set<String> private0600 = Secrets.modes(node.directory().resolve("pki"), ".key", "kek");
             assertThat(private0600).as("keys of " + node.name()).containsExactly("rw-------");
@@ -317,7 +317,7 @@ class SecuredClusterTest {
 
     @Test
     @Order(9)
-    void norDoesASupportBundleWhetherTheNodeRunsOrNot() throws Exception {
+    void supportBundleOfRunningOrStoppedNodeContainsNoSecrets() throws Exception {
         Map<String, String> secrets = Secrets.of(cluster.nodes(1, 2, 3), tokens, authority);
         secrets.put("a stored value", "value of all-the-while");
         AgentNode node = cluster.node(2);
@@ -330,7 +330,7 @@ class SecuredClusterTest {
                 .contains("status.json is missing: The node agent does not run here", "pki/node.key", " DEBUG ", "CN=");
     }
 
-    /** All files of a bundle, one after the other. */
+    /** Creates a support bundle, asserts that it contains no secrets, and returns its concatenated files. */
     private static String inspected(AgentNode node, String name, Map<String, String> secrets) throws Exception {
         Path file = cluster.folder().resolve(name + ".tar.gz");
         node.ok("inspect", "-f", file.toString());
@@ -361,7 +361,7 @@ class SecuredClusterTest {
                 .isFalse();
     }
 
-    /** What was revoked reaches the members by their log. */
+    /** Waits until the port rejects the client. A revocation reaches members through the Raft log. */
     private static void awaitRefused(Port port, String who, Callable<Outcome> knock) throws Exception {
         Waiting.until(
                 who + " to be refused at " + port, LIMIT, () -> !knock.call().letIn());
@@ -391,7 +391,7 @@ class SecuredClusterTest {
         return authorityStatus.getAsJsonObject().get("pin").getAsString();
     }
 
-    /** The pin of the authority that signed the first node's certificate. */
+    /** Returns the pin of the CA that signed the first node's certificate. */
     private static String signing() throws Exception {
         List<X509Certificate> chain =
                 Pem.certificates(Files.readString(cluster.node(1).pki("node.crt")));
@@ -407,7 +407,9 @@ class SecuredClusterTest {
         return pins.equals(Set.of(pin));
     }
 
-    /** Whether a rotation is in its second step and no member has anything left to do. */
+    /**
+     * Returns whether a CA rotation has reached its grace period, with the client files ready and no member pending.
+     */
     private static boolean isWaitedOut() throws Exception {
         JsonElement rotation = certs().get("rotation");
         return rotation != null
@@ -422,7 +424,7 @@ class SecuredClusterTest {
                     && status.getAsJsonArray("authorities").size() == 1
                     && allAreSignedBy(pin(status.getAsJsonArray("authorities").get(0)));
         });
-        // the last step reaches the members by their log
+        // The last step reaches the members through the Raft log.
         Waiting.until("all to have dropped the other CA", LIMIT, () -> {
             for (AgentNode node : cluster.nodes(1, 2, 3)) {
                 if (Pem.certificates(Files.readString(node.pki("ca.crt"))).size() != 1) {

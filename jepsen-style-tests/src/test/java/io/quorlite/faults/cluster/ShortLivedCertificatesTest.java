@@ -23,8 +23,8 @@ import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.Test;
 
 /**
- * Certificates that end soon, under watches and writes. {@code QUORLITE_TEST_CERTIFICATE_LIFE} gives them another life than
- * {@link #LIFE}; each is replaced after two thirds of it.
+ * Automatic renewal of short-lived certificates under watches and writes. Each certificate is renewed after two thirds
+ * of its lifetime. {@code QUORLITE_TEST_CERTIFICATE_LIFE} overrides {@link #LIFE}, in seconds.
  */
 @Full
 @RealTime
@@ -39,7 +39,7 @@ class ShortLivedCertificatesTest {
             List<AgentNode> nodes = cluster.nodes(1, 2, 3);
             for (AgentNode node : nodes) {
                 node.environment("NODE_AGENT_TLS_CERTIFICATE_LIFETIME", life.toSeconds() + "s");
-                // an election on a busy machine is another test's affair
+                // Avoid spurious elections on a busy machine.
                 node.environment("NODE_AGENT_ELECTION_TIMEOUT", "3s");
             }
             nodes.get(0).init();
@@ -71,7 +71,7 @@ class ShortLivedCertificatesTest {
         return given == null ? LIFE : Duration.ofSeconds(Long.parseLong(given));
     }
 
-    /** Counts a node's certificates by what it shows to who connects now. */
+    /** Waits for the renewals, by counting the distinct certificates that each node presents to new connections. */
     private static void awaitRotations(List<AgentNode> nodes, List<OpenWatch> watches, Duration life) throws Exception {
         Map<String, Set<BigInteger>> serials = new HashMap<>();
         Waiting.until(ROTATIONS + " rotations of each node", life.multipliedBy(ROTATIONS + 1), () -> {
@@ -85,7 +85,7 @@ class ShortLivedCertificatesTest {
                 shown.checkValidity();
                 serials.computeIfAbsent(node.name(), name -> new HashSet<>()).add(shown.getSerialNumber());
             }
-            Thread.sleep(200); // each look is three handshakes
+            Thread.sleep(200); // each poll costs three TLS handshakes
             return serials.values().stream().allMatch(seen -> seen.size() > ROTATIONS);
         });
     }

@@ -9,21 +9,24 @@ import io.quorlite.testing.RealTime;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** A voter is down, and a user is kept from losing the next one; what the commands say of it is true. */
+/**
+ * With one voter down, revoking another voter's certificates is refused, and {@code status} reports the true fault
+ * tolerance.
+ */
 @Full
 @RealTime
 class ShutOutTest {
     private static final int DEGRADED = 12;
 
     @Test
-    void aVoterThatTheQuorumNeedsIsNotShutOut() throws Exception {
+    void refusesToRevokeVoterThatQuorumNeeds() throws Exception {
         try (AgentCluster cluster = AgentCluster.of(3)) {
             AgentNode n1 = cluster.node(1);
             AgentNode n3 = cluster.node(3);
             n1.awaitStatus(AgentNode.OK);
             assertThat(n1.status().get("faultTolerance").getAsInt()).isEqualTo(1);
             cluster.node(2).kill();
-            // its leader has heard of it just now, so it may be there still
+            // The leader heard from n2 a moment ago, so it does not yet consider n2 down.
             Waiting.until(
                     "n2 to be missed",
                     Duration.ofSeconds(60),
@@ -48,8 +51,8 @@ class ShutOutTest {
                     Duration.ofSeconds(60),
                     () -> n1.status().get("faultTolerance").getAsInt() == 0);
             n1.ok("remove-node", "n3", "--yes");
-            n1.ok("certs", "revoke", "n3", "--yes"); // a former member is known by its name
-            n1.ok("remove-node", "n3", "--yes"); // as after an answer that was lost
+            n1.ok("certs", "revoke", "n3", "--yes"); // a former member can still be revoked by name
+            n1.ok("remove-node", "n3", "--yes"); // a retry, as after a lost response
             assertThat(n1.members()).containsExactly("n1", "n2");
         }
     }

@@ -12,17 +12,17 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /**
- * Three nodes on disks whose syncs take longer than an election timeout, and the leader is killed. Only where it is asked for, by {@code
- * -Dtest=SlowDiskIT}: it takes minutes.
+ * Kills the leader of three nodes whose fsyncs take longer than the election timeout. It takes minutes, so it runs only
+ * with {@code -Dtest=SlowDiskIT}.
  */
 @RealTime
 @SafetyVerdict
 class SlowDiskIT {
     private static final int DELAY_MICROS = 600_000;
-    private static final int WRITES = 10; // a sync each, and more
+    private static final int WRITES = 10; // each write needs at least one slow fsync
 
     @Test
-    void anotherLeaderIsFoundAndWritesGoOn() throws Exception {
+    void electsNewLeaderAndResumesWrites() throws Exception {
         assumeTrue(straceWorks(), "strace cannot trace here");
         try (AgentCluster cluster = AgentCluster.of(3)) {
             List<AgentNode> all = cluster.nodes(1, 2, 3);

@@ -25,7 +25,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code node-agent sql} as a person has it, in a terminal. */
+/** Runs {@code node-agent sql} interactively in a terminal. */
 @Full
 @RealTime
 class SqlPromptTest {
@@ -40,7 +40,7 @@ class SqlPromptTest {
     Path folder;
 
     @Test
-    void completesRemembersAndCanBeInterrupted() throws Exception {
+    void supportsCompletionHistoryAndCtrlC() throws Exception {
         assumeTrue(Commands.has("script"), "no script, of util-linux, to make a terminal with");
         Path backup = folder.resolve("monday.db");
         try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve("data")))) {
@@ -51,7 +51,7 @@ class SqlPromptTest {
         Process terminal = begin("--kv --backup " + backup);
         try (OutputStream keys = terminal.getOutputStream()) {
             awaitText("kv> ");
-            type(keys, "SELECT resou\t|| '!' || names\t\nFROM kv;\n"); // over two lines
+            type(keys, "SELECT resou\t|| '!' || names\t\nFROM kv;\n"); // a statement on two lines
             awaitText("pods!demo");
             type(keys, "SELECT 'un' || 'der way'; " + ENDLESS + "\n");
             awaitText("under way");
@@ -71,9 +71,9 @@ class SqlPromptTest {
                 .isEqualTo("rw-------");
     }
 
-    /** What is typed runs at the node, which hears of Ctrl-C as well. */
+    /** Statements run on the node, so Ctrl-C must cancel them there. */
     @Test
-    void worksWithADatabaseOfTheCluster() throws Exception {
+    void queriesAndCancelsOnClusterDatabase() throws Exception {
         assumeTrue(Commands.has("script"), "no script, of util-linux, to make a terminal with");
         Path socket = Files.createDirectory(folder.resolve("run")).resolve("etcd.sock");
         try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve("data")));
@@ -104,7 +104,7 @@ class SqlPromptTest {
     }
 
     private Process begin(String arguments) throws IOException {
-        // What a script runs in the background ignores Ctrl-C, and passes that on: a build, say.
+        // Reset SIGINT: a build that runs in the background of a script ignores it, and child processes inherit that.
         String command = "exec env --default-signal=INT '" + Launcher.path() + "' sql " + arguments;
         ProcessBuilder builder = new ProcessBuilder("script", "-qfec", command, "/dev/null")
                 .redirectErrorStream(true)
@@ -114,7 +114,7 @@ class SqlPromptTest {
         return builder.start();
     }
 
-    /** The first Ctrl-C may come before the statement that it is for. */
+    /** Presses Ctrl-C repeatedly until {@code text} appears, because the first press may precede the statement. */
     private void interruptUntil(String text, OutputStream keys) throws InterruptedException {
         long[] pressed = {0};
         awaitText(text, () -> {

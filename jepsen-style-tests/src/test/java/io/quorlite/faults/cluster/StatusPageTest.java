@@ -13,18 +13,21 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What {@code node-agent ui} shows in a browser: of one node, of three, without one of them, and without the one that is asked. */
+/**
+ * Opens {@code node-agent ui} in a browser with one node, with three, after one is killed, and after the queried node
+ * is killed.
+ */
 @Full
 @RealTime
 class StatusPageTest {
-    /** A folder for pictures of the page, for who wants to look at it. */
+    /** An optional folder for screenshots of the page. */
     private static final String PICTURES = System.getenv().getOrDefault("PAGE_PICTURES", "");
 
     @TempDir
     Path profile;
 
     @Test
-    void thePageTellsHowTheClusterStands() throws Exception {
+    void pageShowsClusterHealthAndEvents() throws Exception {
         assumeTrue(Commands.has(HeadlessBrowser.PROGRAM), "no " + HeadlessBrowser.PROGRAM + " to open the page in");
         try (AgentCluster cluster = AgentCluster.create()) {
             AgentNode n1 = cluster.node(1);
@@ -50,7 +53,7 @@ class StatusPageTest {
         browser.awaitText("All is well", "0 nodes of 1", "n1", "leader", "n1 started");
         picture(browser, "one");
 
-        // Two questions at a time, as who goes to another tab and back has them, are answered with the same.
+        // Make every poll return all events. Overlapping requests, as after a tab switch, also return duplicates.
         browser.evaluate("{ const ask = window.fetch; window.fetch = (path, how) =>"
                 + " ask(path.replace(/after=.*/, 'after=0'), how); } ''");
         cluster.node(2).joinBy(n1);

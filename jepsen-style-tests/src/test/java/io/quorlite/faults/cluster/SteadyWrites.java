@@ -18,14 +18,14 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Clients that write all the time, each a key of its own after the other, with an ordinary client's retry: what a node does not answer, or
- * answers with "unavailable", is asked of the next one until it is answered, or time is up. Started at once, ended by {@link #close}.
+ * Clients that continuously write unique keys until {@link #close}. Like ordinary clients, they retry a timed-out or
+ * UNAVAILABLE write on the next node, until it succeeds or the retry deadline passes.
  */
 final class SteadyWrites implements AutoCloseable {
     private static final int CLIENTS = 4;
     private static final long RETRY_SECONDS = 60;
     private static final long RETRY_PAUSE_MILLIS = 10;
-    private static final long REST_MILLIS = 60; // both cores belong to the nodes as well
+    private static final long REST_MILLIS = 60; // leaves CPU time for the nodes
     private static final long BACKGROUND_REST_MILLIS = Effort.isFull() ? REST_MILLIS : 4 * REST_MILLIS;
 
     private final List<ManagedChannel> channels = new CopyOnWriteArrayList<>();
@@ -42,7 +42,11 @@ final class SteadyWrites implements AutoCloseable {
         this.restMillis = restMillis;
     }
 
-    /** @param prefix of all keys, which no others begin with */
+    /**
+     * Starts the clients.
+     *
+     * @param prefix the prefix of all keys, which no other writer may use
+     */
     static SteadyWrites begin(String prefix, List<AgentNode> nodes) throws IOException {
         return begin(prefix, nodes, REST_MILLIS);
     }
@@ -66,7 +70,7 @@ final class SteadyWrites implements AutoCloseable {
         return writes;
     }
 
-    /** Asks this node, too, from now on. */
+    /** Adds a node to the clients' endpoints. */
     void alsoAt(AgentNode node) throws IOException {
         channels.add(EtcdClients.channel(node.address(), 2379, node.directory().resolve("pki"), "client"));
     }
@@ -79,7 +83,7 @@ final class SteadyWrites implements AutoCloseable {
         }
     }
 
-    /** @return the node to go on with */
+    /** Writes one key with retries, and returns the index of the node to use next. */
     private int write(String key, int first) {
         int node = first;
         long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(RETRY_SECONDS);
@@ -93,7 +97,7 @@ final class SteadyWrites implements AutoCloseable {
             } catch (StatusRuntimeException e) {
                 boolean again = isRetriable(e.getStatus()) && System.nanoTime() < deadlineNanos;
                 if (stop && isRetriable(e.getStatus())) {
-                    return node; // of unknown outcome, and nobody waits for it
+                    return node; // stopping: leave the outcome unknown
                 }
                 if (!again) {
                     failed.add(key + ": " + e.getStatus());
@@ -107,10 +111,9 @@ final class SteadyWrites implements AutoCloseable {
         }
     }
 
-    /** What says that the node, not the request, was at fault. */
+    /** Returns whether the error is caused by the node or the connection, not by the request. */
     private static boolean isRetriable(Status status) {
-        // The client's own word, not the server's, for a write that was on its way into a TLS connection when the
-        // server was killed.
+        // The gRPC client reports this exception if the server was killed during a write to the TLS connection.
         boolean lostWithConnection = status.getCause() instanceof ClosedChannelException;
         return lostWithConnection
                 || status.getCode() == Status.Code.UNAVAILABLE
@@ -139,18 +142,18 @@ final class SteadyWrites implements AutoCloseable {
         }
     }
 
-    /** So many more than now. */
+    /** Waits for {@code count} more acknowledged writes. */
     void awaitMore(int count) throws InterruptedException {
         int goal = acknowledged.size() + count;
         Waiting.until(count + " more writes", Duration.ofMinutes(3), () -> acknowledged.size() >= goal);
     }
 
-    /** No attempt is made again from now on: there is nobody to answer. */
+    /** Stops new writes and retries, without waiting for the clients. */
     void giveUp() {
         stop = true;
     }
 
-    /** The longest time between two acknowledged writes since this was last asked, in milliseconds. */
+    /** Returns the longest gap between acknowledged writes since the previous call, in milliseconds. */
     synchronized long takeLongestPauseMillis() {
         answered();
         long pause = TimeUnit.NANOSECONDS.toMillis(longestNanos);
@@ -158,17 +161,17 @@ final class SteadyWrites implements AutoCloseable {
         return pause;
     }
 
-    /** The revision of each acknowledged write, by key. */
+    /** Returns the revision of each acknowledged write, by key. */
     Map<String, Long> acknowledged() {
         return acknowledged;
     }
 
-    /** What was answered to attempts that were made again, and how often. */
+    /** Returns how often each error caused a retry. */
     Map<String, Integer> retried() {
         return retried;
     }
 
-    /** Writes that failed for good. */
+    /** Returns the writes that failed permanently. */
     List<String> failed() {
         return List.copyOf(failed);
     }

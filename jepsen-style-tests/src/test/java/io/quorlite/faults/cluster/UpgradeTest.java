@@ -15,7 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** A node gets another program, and the one before again. Both are of this build, in directories of their own. */
+/** Upgrade and rollback of a node's binary. Both binaries are copies of this build in separate directories. */
 @RealTime
 @SingleJdk
 @Full
@@ -30,7 +30,7 @@ class UpgradeTest {
 
     @Test
     @Hunt // in the gate, FormerReleaseTest upgrades a node and rolls it back
-    void aNodeGetsAnotherProgramAndGoesBackToTheOneBefore() throws Exception {
+    void upgradesNodeAndRollsBack() throws Exception {
         try (AgentCluster cluster = AgentCluster.create()) {
             AgentNode node = cluster.node(1);
             node.init();
@@ -47,7 +47,7 @@ class UpgradeTest {
     }
 
     @Test
-    void aProgramThatDoesNotStartIsTakenBackAndAKilledCommandIsGoneOnWith() throws Exception {
+    void rollsBackBrokenBinaryAndResumesKilledUpgrade() throws Exception {
         try (AgentCluster cluster = AgentCluster.create()) {
             AgentNode node = cluster.node(1);
             node.init();

@@ -33,14 +33,14 @@ class WrongClockTest {
     private final List<WallClock> clocks = new ArrayList<>();
 
     @Test
-    void aNewcomerIsToldAndAMemberIsNotHarmed() throws Exception {
+    void clockSkewRejectsJoinButDoesNotAffectMembers() throws Exception {
         assumeTrue(Commands.has("cc"), "no C compiler to make a wall clock with: install Debian's package gcc");
         try (AgentCluster cluster = AgentCluster.create()) {
             Path library = WallClock.compile(cluster.folder());
             for (AgentNode node : cluster.nodes(1, 2, 3)) {
                 WallClock clock = new WallClock(library, cluster.folder().resolve(node.name() + ".clock"));
                 clock.environment().forEach(node::environment);
-                // an election on a busy machine is another test's affair
+                // Avoid spurious elections on a busy machine.
                 node.environment("NODE_AGENT_ELECTION_TIMEOUT", "3s");
                 clocks.add(clock);
             }
@@ -58,7 +58,9 @@ class WrongClockTest {
         }
     }
 
-    /** The token is not used up by it, and good once the clock is right. */
+    /**
+     * Checks that a join with a skewed clock is rejected, and that its token still works after the clock is corrected.
+     */
     private void refusesANewcomer(AgentCluster cluster) throws Exception {
         AgentNode newcomer = cluster.node(3);
         String token = cluster.node(1).token();
@@ -75,7 +77,7 @@ class WrongClockTest {
         newcomer.ok(newcomer.joining(token));
     }
 
-    /** The leader jumps ahead, another back, then the other way round. */
+    /** Moves the leader's clock forward and a follower's back, then the reverse, and checks writes and leases. */
     private void membersGoOn(AgentCluster cluster, SteadyWrites writes) throws Exception {
         int leader = Integer.parseInt(cluster.leader().name().substring(1)) - 1;
         int other = (leader + 1) % 3;
@@ -98,7 +100,7 @@ class WrongClockTest {
         }
     }
 
-    /** Twenty minutes between two clocks, new certificates from both, and new connections. */
+    /** Renews certificates and restarts two nodes whose clocks are twenty minutes apart. They must reconnect. */
     private void everybodyMeetsAgain(AgentCluster cluster, SteadyWrites writes) throws Exception {
         clocks.get(0).set(TEN_MINUTES, 1);
         clocks.get(1).set(TEN_MINUTES.negated(), 1);
@@ -109,7 +111,7 @@ class WrongClockTest {
             node.ok("status", "--wait", "ready", "--timeout", "60s");
         }
         writes.awaitMore(50);
-        try (OpenWatch client = new OpenWatch(cluster.node(1))) { // a client with a right clock, an ordinary one
+        try (OpenWatch client = new OpenWatch(cluster.node(1))) { // an ordinary client with a correct clock
             client.awaitAll(Map.copyOf(writes.acknowledged()));
         }
         Map<String, Long> written = Map.copyOf(writes.acknowledged());
@@ -125,7 +127,7 @@ class WrongClockTest {
                         LeaseGrantRequest.newBuilder().setID(id).setTTL(seconds).build());
     }
 
-    /** Seconds; -1 for a lease that is not there. */
+    /** Returns the lease's remaining TTL in seconds, or -1 if it does not exist. */
     private static long remaining(AgentNode node, long id) throws Exception {
         return leases(node)
                 .leaseTimeToLive(LeaseTimeToLiveRequest.newBuilder().setID(id).build())

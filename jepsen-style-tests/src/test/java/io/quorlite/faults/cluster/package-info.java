@@ -1,4 +1,4 @@
-/** Clusters as operators make and change them: real nodes, made by the commands that a user types, under faults and under load. */
+/** System tests of real clusters that are created and changed through the CLI, under faults and load. */
 @NullMarked
 package io.quorlite.faults.cluster;
 

@@ -29,10 +29,10 @@ class DocsTest {
     Path folder;
 
     @Test
-    void thePagesShowWhatIsPrinted() throws Exception {
+    void readmeAndManualCommandsPrintTheDocumentedOutput() throws Exception {
         assumeTrue(PrivateShell.isAllowed(), "no network of its own (unshare, ip) for this user");
         Files.createSymbolicLink(
-                folder.resolve("node-agent"), ROOT.resolve("node-agent")); // the pages are read in a clone
+                folder.resolve("node-agent"), ROOT.resolve("node-agent")); // the pages assume a clone of the repository
         try (PrivateShell shell =
                 new PrivateShell(folder, List.of(Launcher.path().getParent(), ETCD))) {
             PageReader reader = new PageReader(shell, folder, Files.exists(ETCD));

@@ -19,8 +19,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A program outside this repository does what the page on embedding says, and runs on what that has installed: the same bytes as in this
- * build, though they were made elsewhere, and without its checks.
+ * Follows the embedding guide: installs the libraries, then builds and runs an external application against them. The
+ * installed jars must be byte-identical to this build's, although they are built in another directory and without its
+ * checks.
  */
 @Full
 @RealTime
@@ -29,23 +30,23 @@ class EmbeddingTest {
     private static final Path PAGE = ROOT.resolve("docs/embedding.md");
     private static final Path PROGRAM = Path.of("src/test/resources/io/quorlite/faults/docs/greeter");
     private static final Path JAVA = Path.of(System.getProperty("java.home"), "bin");
-    /** The local repository of whoever runs the tests; Surefire names it where it is not the usual one. */
+    /** The user's local Maven repository. Surefire sets the property if it is not the default. */
     private static final String FETCHED =
             System.getProperty("localRepository", System.getProperty("user.home") + "/.m2/repository");
 
     private static final long SECONDS_MAX = 900;
 
-    /** Of the version that this module is built with, so that there is nothing to fetch. */
+    /** The dependency plugin's goal, in the version that this module uses, so that no download is needed. */
     private static final String CLASS_PATH = "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:build-classpath";
 
-    /** What Maven says where it does not get at the repository; a library that is not installed reads otherwise. */
+    /** Maven's message for an unreachable repository. A library that is not installed gives a different message. */
     private static final String NO_NETWORK = "Could not transfer artifact";
 
     @TempDir
     Path temp;
 
     @Test
-    void aProgramOutsideRunsOnWhatIsInstalled() throws Exception {
+    void externalApplicationRunsOnInstalledLibraries() throws Exception {
         assertThat(withoutBlanks(PROGRAM.resolve("pom.xml"))).contains(dependenciesOnThePage());
         Path clone = cloned();
         List<String> typed =
@@ -81,7 +82,10 @@ class EmbeddingTest {
         }
     }
 
-    /** The jars that others run, without tests, sources, Javadoc and what was shaded; none that is older than what it is made of. */
+    /**
+     * Returns the module's main jars that are newer than its sources. Excludes test, source, Javadoc and pre-shading
+     * jars.
+     */
     private static List<Path> packaged(Path module) throws IOException {
         List<Path> sources = new ArrayList<>(List.of(module.resolve("pom.xml")));
         sources.addAll(filesIn(module.resolve("src/main"), Integer.MAX_VALUE));
@@ -95,7 +99,7 @@ class EmbeddingTest {
                 .toList();
     }
 
-    /** The sources alone: Maven writes beside them, and other tests run on what it has written here. */
+    /** Copies the sources to a temporary directory, because Maven would overwrite build output that other tests use. */
     private Path cloned() throws IOException {
         Path clone = temp.resolve("clone");
         List<Path> files = new ArrayList<>(List.of(ROOT.resolve("mvnw"), ROOT.resolve("LICENSE")));
@@ -125,7 +129,7 @@ class EmbeddingTest {
         }
     }
 
-    /** Installs into a repository of its own; what others have fetched is read where it lies. */
+    /** Runs Maven with a private local repository, and the user's repository as a read-only fallback. */
     private void maven(Path project, List<String> arguments) throws Exception {
         List<String> all =
                 new ArrayList<>(List.of("-B", "-f", project.resolve("pom.xml").toString()));

@@ -10,18 +10,20 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A command in a page's {@code console} blocks, and what the page says it prints.
+ * A command from a page's {@code console} block, with its documented output.
  *
- * @param command without its prompt
- * @param output lines; {@code …} stands for anything, alone on a line for any lines
+ * @param command the command without its prompt
+ * @param output the output lines; {@code …} matches any text, or any number of lines if it stands alone
  */
 record Example(String command, List<String> output) {
-    /** What is another in each run: times, sizes, ids, hashes, tokens. A number keeps its unit. */
+    /**
+     * Matches values that differ between runs: times, sizes, ids, hashes and tokens. A number's unit must still match.
+     */
     private static final Pattern VARIABLE = Pattern.compile(
             "(?<=sha256:)\\S+" //
-                    + "|…" // left out by the page
+                    + "|…" // elided in the page
                     + "|\\bnat1_\\S+"
-                    + "|\\b\\d{12,13}\\b" // a restored revision follows the clock
+                    + "|\\b\\d{12,13}\\b" // a restored revision is derived from the clock
                     + "|\\b[0-9a-f]{4}-[0-9a-f]{4}\\b"
                     + "|\\b[0-9a-f]{15,16}\\b"
                     + "|(?<=process )\\d+"
@@ -30,7 +32,9 @@ record Example(String command, List<String> output) {
                     + "|\\b\\d+(?:\\.\\d+)?(?= (?:s|d|kB)\\b)"
                     + "|\\s+");
 
-    /** Steps that a quick machine does not show, and the checks of a host, which say what it lacks. */
+    /**
+     * Matches lines to ignore: progress lines, which a fast machine skips, and host checks, which depend on the host.
+     */
     private static final Pattern UNTOLD = Pattern.compile("◐.*|✔ host checks .*");
 
     Example {
@@ -61,7 +65,7 @@ record Example(String command, List<String> output) {
         return examples;
     }
 
-    /** Whether {@code printed} is what the page says. */
+    /** Returns whether {@code printed} matches the documented output. */
     boolean isPrinted(List<String> printed) {
         StringBuilder pattern = new StringBuilder();
         for (String line : told(output)) {

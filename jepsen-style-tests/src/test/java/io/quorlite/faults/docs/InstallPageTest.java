@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The archive with a Java runtime, unpacked and used as its page says, on a host that has neither Java nor a network. */
+/** Follows the installation guide with the release archive, on a host without Java or a network. */
 @Full
 @RealTime
 class InstallPageTest {
@@ -26,8 +26,8 @@ class InstallPageTest {
             ROOT.resolve(Objects.requireNonNullElse(System.getenv("QUORLITE_DIST"), "dist/target"));
 
     /**
-     * Makes the current directory a host with a file system of its own: what is typed there and what the launcher asks, the C library, and
-     * no temporary directory.
+     * A script that turns the current directory into a minimal root file system. It has only the C library and the
+     * programs that the guide and the launcher need, and no temporary directory.
      */
     private static final String HOST = """
             mount --bind "$PWD" "$PWD"
@@ -47,8 +47,8 @@ class InstallPageTest {
     Path folder;
 
     @Test
-    void anArchiveIsAllThatAHostNeeds() throws Exception {
-        // .ci/run builds the archive beside the tests.
+    void archiveRunsOnHostWithoutJavaOrNetwork() throws Exception {
+        // .ci/run builds the archive concurrently with the tests.
         Waiting.until("the archive", Duration.ofMinutes(20), () -> Files.notExists(ARCHIVES.resolve("being-built")));
         Optional<Path> archive = archive();
         assumeTrue(archive.isPresent(), "no archive in " + ARCHIVES + ": ./mvnw -Pdist package makes it");
@@ -74,7 +74,10 @@ class InstallPageTest {
         assertThat(folder.resolve("tmp")).doesNotExist();
     }
 
-    /** One that does not fit is otherwise left out without a word, and each start takes twice as long. */
+    /**
+     * Asserts that the AOT cache loads. By default the JVM silently ignores an incompatible cache, which doubles the
+     * startup time.
+     */
     private static void usesItsCaches(PrivateShell shell, String command) throws Exception {
         PrivateShell.Ended ended = shell.run("NODE_AGENT_JAVA_OPTIONS=-XX:AOTMode=on node-agent " + command);
         assertThat(ended.exitCode()).as(String.join("\n", ended.printed())).isZero();

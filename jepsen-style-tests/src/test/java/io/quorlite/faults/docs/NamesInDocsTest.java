@@ -15,23 +15,27 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Pages that describe the code name classes, and packages and members with them, that are there. */
+/** The classes, packages and members that design documents mention must exist in the code. */
 @SingleJdk
 class NamesInDocsTest {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
     private static final Pattern CODE = Pattern.compile("`([^`\n]+)`");
 
-    /** The end of a package, a class, a method or field. */
+    /** Matches a class name, with an optional package suffix before it and an optional member after it. */
     private static final Pattern NAME =
             Pattern.compile("(?<![\\w@$<-])((?:[a-z]\\w*\\.)*)([A-Z]\\w*[a-z]\\w*)(?:[.#]([a-z]\\w+))?");
 
     private static final Pattern TYPE = Pattern.compile("\\b(?:class|interface|record|enum) ([A-Z]\\w+)");
 
-    /** @param folder with points between its names, and one at its end */
+    /**
+     * A source file.
+     *
+     * @param folder its directory, with dots as separators and a trailing dot
+     */
     private record Source(String folder, String text) {}
 
     @Test
-    void areThoseOfTheCode() throws IOException {
+    void namesInDesignDocsExistInCode() throws IOException {
         Map<String, List<Source>> sources = sources();
         List<Path> pages = new ArrayList<>(files("DESIGN.md"));
         assertThat(pages).isNotEmpty();
@@ -79,7 +83,7 @@ class NamesInDocsTest {
         }
     }
 
-    /** Of the sources of all modules. */
+    /** Returns the files in all modules' source trees whose names end with {@code end}. */
     private static List<Path> files(String end) throws IOException {
         List<Path> found = new ArrayList<>();
         try (Stream<Path> modules = Files.list(ROOT)) {

@@ -13,19 +13,21 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Modules, pages and examples name the version that the project has: also those that Maven does not compare. */
+/**
+ * All modules, pages and examples must name the project's current version, including those that Maven does not check.
+ */
 @SingleJdk
 class OneVersionTest {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
     private static final Pattern MODULE = Pattern.compile("<module>([^<.]+)</module>");
     private static final Pattern OWN = Pattern.compile("<artifactId>quorlite-parent</artifactId>\\s*<version>([^<]+)<");
 
-    /** As Maven and Gradle write it. */
+    /** Matches a Quorlite dependency's version in Maven or Gradle syntax. */
     private static final Pattern NAMED = Pattern.compile("(?:<groupId>io\\.quorlite</groupId>\\s*"
             + "<artifactId>[^<]+</artifactId>\\s*<version>|io\\.quorlite:[a-z-]+:)(\\d[\\w.-]*)");
 
     @Test
-    void isNamedEverywhere() throws IOException {
+    void pomsAndDocsNameProjectVersion() throws IOException {
         String project = Files.readString(ROOT.resolve("pom.xml"));
         Matcher own = OWN.matcher(project);
         assertThat(own.find()).isTrue();

@@ -9,14 +9,14 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Somebody who types what pages show, and compares what is printed. Not thread-safe. */
+/** Runs the commands of documentation pages, and compares their output with the pages. Not thread-safe. */
 final class PageReader {
     private static final Duration READY = Duration.ofMinutes(1);
 
-    /** Builds the project, which this is a part of. */
+    /** The build command, which is skipped because this test is part of the build. */
     private static final String BUILD = "./mvnw verify";
 
-    /** A key written through a node's Unix socket, which is the same in every network. */
+    /** Matches an etcdctl put through a node's Unix socket, which is reachable from any network namespace. */
     private static final Pattern PUT = Pattern.compile("etcdctl --endpoints=unix://\\$PWD/(\\S+) put (\\S+) (\\S+)");
 
     private final PrivateShell shell;
@@ -25,19 +25,23 @@ final class PageReader {
     private final List<String> differences = new ArrayList<>();
     private String token = "";
 
-    /** @param folder where the shell is, with the nodes' data */
+    /**
+     * Creates a reader.
+     *
+     * @param folder the shell's working directory, which contains the nodes' data
+     */
     PageReader(PrivateShell shell, Path folder, boolean hasEtcd) {
         this.shell = shell;
         this.folder = folder;
         this.hasEtcd = hasEtcd;
     }
 
-    /** What was printed otherwise than the pages say. */
+    /** Returns the outputs that differed from the pages. */
     List<String> differences() {
         return differences;
     }
 
-    /** Types all commands of {@code page}; returns how many there were. */
+    /** Runs all commands of {@code page}, and returns their number. */
     int follow(Path page) throws IOException, InterruptedException {
         List<Example> examples = Example.of(page);
         for (Example example : examples) {
@@ -62,7 +66,7 @@ final class PageReader {
         }
         PrivateShell.Ended ended = shell.run(command.replaceAll("nat1_\\S*…", token));
         List<String> printed = ended.printed();
-        // Where a page shows no output, what it says of the command is that it works.
+        // If the page shows no output, the command only has to succeed.
         if (example.output().isEmpty() ? ended.exitCode() != 0 : !example.isPrinted(printed)) {
             differences.add("$ " + command + "\nprints\n" + String.join("\n", printed) + "\nand not\n"
                     + String.join("\n", example.output()));
@@ -72,7 +76,7 @@ final class PageReader {
                 .forEach(line -> token = line.replaceAll(".*(nat1_\\S+).*", "$1"));
     }
 
-    /** The examples that follow count the keys that this one writes. */
+    /** Performs an etcdctl put without etcdctl, because later examples count its key. */
     private void writeWithoutEtcd(String command) {
         Matcher put = PUT.matcher(command);
         if (put.matches()) {

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A shell on a loopback network of its own, where the usual ports and addresses are free whatever else runs on this host. What it has
- * started ends with it. Not thread-safe.
+ * A shell in its own network namespace, where the default ports and addresses are always free. Closing it kills all its
+ * processes. Not thread-safe.
  */
 final class PrivateShell implements AutoCloseable {
     private static final List<String> NAMESPACE =
@@ -24,7 +24,11 @@ final class PrivateShell implements AutoCloseable {
     private final BufferedWriter input;
     private int commands;
 
-    /** @param path folders with the programs that are called by their names */
+    /**
+     * Starts the shell.
+     *
+     * @param path folders to prepend to the {@code PATH}
+     */
     PrivateShell(Path folder, List<Path> path) throws IOException, InterruptedException {
         this.folder = folder;
         ProcessBuilder builder = new ProcessBuilder(with("bash", "--noprofile", "--norc"))
@@ -39,7 +43,7 @@ final class PrivateShell implements AutoCloseable {
         run("ip link set lo up");
     }
 
-    /** Whether this host lets its user have such a network. */
+    /** Returns whether this user may create the namespaces. */
     static boolean isAllowed() throws InterruptedException {
         try {
             Process tried = new ProcessBuilder(with("ip", "link", "set", "lo", "up"))
@@ -48,7 +52,7 @@ final class PrivateShell implements AutoCloseable {
                     .start();
             return tried.waitFor(10, TimeUnit.SECONDS) && tried.exitValue() == 0;
         } catch (IOException e) {
-            return false; // no such program
+            return false; // unshare is not installed
         }
     }
 
@@ -57,15 +61,15 @@ final class PrivateShell implements AutoCloseable {
                 .toList();
     }
 
-    /** What a command printed, on either of its outputs. */
+    /** A command's exit code and its combined standard output and error. */
     record Ended(int exitCode, List<String> printed) {}
 
-    /** Has {@code shell} take over: all commands from now on are typed to it, in the same folder. */
+    /** Replaces the running shell with {@code shell}, which receives all later commands in the same folder. */
     void become(String shell) throws IOException {
         type("exec " + shell);
     }
 
-    /** Waits for the command's end. */
+    /** Runs a command and waits for it to exit. */
     Ended run(String command) throws IOException, InterruptedException {
         int number = ++commands;
         Path ended = folder.resolve(number + ".ended");
@@ -74,7 +78,10 @@ final class PrivateShell implements AutoCloseable {
         return new Ended(Integer.parseInt(Files.readString(ended).strip()), printed(number));
     }
 
-    /** Begins {@code command}, which goes on; returns its number. What it logs is kept apart, as a terminal is shown none of it. */
+    /**
+     * Starts a background command and returns its number. Its standard error is kept separate, because a terminal would
+     * not show that log.
+     */
     int begin(String command) throws IOException {
         int number = ++commands;
         type(command + " >" + number + ".out 2>" + number + ".err </dev/null &");
@@ -94,7 +101,7 @@ final class PrivateShell implements AutoCloseable {
     @Override
     public void close() throws IOException, InterruptedException {
         input.close();
-        shell.destroyForcibly(); // and with the first process of its namespace all others
+        shell.destroyForcibly(); // killing the namespace's first process kills all others
         shell.waitFor();
     }
 }

@@ -12,7 +12,7 @@ import io.quorlite.etcd.proto.rpc.PutRequest;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
-/** What etcdctl does at a node's Unix socket, where there is no etcdctl. */
+/** A replacement for {@code etcdctl put} on a node's Unix socket, for machines without etcdctl. */
 final class SocketClient {
     private static final long CALL_SECONDS = 60;
 

@@ -1,4 +1,4 @@
-/** The commands that the documentation shows, typed as they stand there. */
+/** Tests that run the documentation's commands verbatim. */
 @NullMarked
 package io.quorlite.faults.docs;
 

@@ -19,7 +19,7 @@ class HistoryTest {
     private final HistoryRecorder recorder = HistoryRecorder.to(text, () -> clock.getAndAdd(5));
 
     @Test
-    void readsBackEveryKindOfRequestAndAnswer() throws IOException {
+    void roundTripsEveryRequestAndResponseType() throws IOException {
         List<Request> requests = List.of(
                 new StoreRequest.Put("k\u00ff", "v\"\n\0", 7, true),
                 new StoreRequest.Range(KeyRange.prefix("a"), 3, 10, true, true),
@@ -98,7 +98,7 @@ class HistoryTest {
     }
 
     @Test
-    void writesTheSameTextForTheSameRun() throws IOException {
+    void writesDeterministicJson() throws IOException {
         recorder.invoked(recorder.newProcess(), "n1", new StoreRequest.Put("k", "v"));
         recorder.close();
 
@@ -108,7 +108,7 @@ class HistoryTest {
     }
 
     @Test
-    void refusesASecondOutstandingCall() {
+    void rejectsSecondCallInFlight() {
         int process = recorder.newProcess();
         recorder.invoked(process, "n1", new WorkloadRequest.BankRead());
 
@@ -117,7 +117,7 @@ class HistoryTest {
     }
 
     @Test
-    void refusesAnyCallAfterAnUnknownOutcome() {
+    void rejectsCallAfterUnknownOutcome() {
         int process = recorder.newProcess();
         recorder.invoked(process, "n1", new WorkloadRequest.BankRead());
         recorder.unknown(process, new Failure(Failure.Kind.NO_ANSWER, "deadline"));
@@ -128,7 +128,7 @@ class HistoryTest {
     }
 
     @Test
-    void aCallWithoutEndIsUnknown() throws IOException {
+    void callWithoutCompletionHasUnknownOutcome() throws IOException {
         recorder.invoked(recorder.newProcess(), "n1", new WorkloadRequest.BankRead());
 
         assertThat(read().operations()).singleElement().satisfies(operation -> {
@@ -138,7 +138,7 @@ class HistoryTest {
     }
 
     @Test
-    void refusesLinesNoRecorderWrites() {
+    void rejectsInconsistentLines() {
         HistoryLine call = new HistoryLine.Invoked(1, 0, "n1", new WorkloadRequest.BankRead());
         HistoryLine end = new HistoryLine.Completed(2, 0, Outcome.OK, new Response.Done(), null);
 
@@ -150,7 +150,7 @@ class HistoryTest {
     }
 
     @Test
-    void namesTheLineThatIsDamaged() {
+    void reportsNumberOfCorruptLine() {
         BufferedReader in = new BufferedReader(
                 new StringReader("{\"type\":\"phase\",\"nanos\":1,\"name\":\"load\"}\n{\"type\":\"pha"));
 

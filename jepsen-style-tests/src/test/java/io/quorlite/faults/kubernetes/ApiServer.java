@@ -10,7 +10,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** A kube-apiserver on a loopback port of its own, with everything that it writes in one folder. Not thread-safe, but its client is. */
+/**
+ * A kube-apiserver process on a free loopback port, with all its files in one folder. Not thread-safe, but its client
+ * is.
+ */
 final class ApiServer implements AutoCloseable {
     private static final Duration BOOT = Duration.ofSeconds(180);
     private static final int LOG_LINES = 30;
@@ -30,7 +33,7 @@ final class ApiServer implements AutoCloseable {
         this.url = url;
         this.process = launch();
         try {
-            // it makes its certificate when it starts
+            // The API server creates its certificate at startup.
             Waiting.until("a certificate of " + name, BOOT, () -> isRunning() && Files.size(certificate()) > 0);
             this.client = new KubeClient(url, token, certificate());
         } catch (IOException | InterruptedException | AssertionError e) {
@@ -40,10 +43,10 @@ final class ApiServer implements AutoCloseable {
     }
 
     /**
-     * Returns when it serves.
+     * Starts an API server and waits until it is ready.
      *
-     * @param folder with {@code sa.key} and {@code tokens.csv}, which all API servers of a cluster share
-     * @param options where its store is, and whatever else is wanted
+     * @param folder contains {@code sa.key} and {@code tokens.csv}, which all API servers of a cluster share
+     * @param options the store's endpoints and any other options
      */
     static ApiServer start(Path folder, String name, String token, List<String> options)
             throws IOException, InterruptedException {
@@ -59,8 +62,8 @@ final class ApiServer implements AutoCloseable {
                 "--service-cluster-ip-range=10.96.0.0/16",
                 "--token-auth-file=" + folder.resolve("tokens.csv"),
                 "--authorization-mode=RBAC",
-                "--disable-admission-plugins=ServiceAccount", // nobody makes these accounts here
-                "--endpoint-reconciler-type=none")); // no pod is there to find the API server
+                "--disable-admission-plugins=ServiceAccount", // no controller creates service accounts here
+                "--endpoint-reconciler-type=none")); // no pod needs to find the API server
         command.addAll(options);
         ApiServer server = new ApiServer(command, folder, name, "https://127.0.0.1:" + port, token);
         try {
@@ -124,7 +127,7 @@ final class ApiServer implements AutoCloseable {
         return client;
     }
 
-    /** {@code kill -9}, and a new one at the same port. */
+    /** Kills the API server with {@code SIGKILL}, and restarts it on the same port. */
     void restart() throws IOException, InterruptedException {
         close();
         process = launch();

@@ -9,11 +9,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.StreamSupport;
 
-/** Objects of the simplest kind, each with one text in it, in one namespace at one API server. */
+/** A client for ConfigMaps with one text entry, in one namespace on one API server. */
 record ConfigMaps(KubeClient client, String namespace) {
     static final String TEXT = "text";
 
-    /** Makes the namespace. */
+    /** Creates the namespace and returns a client for it. */
     static ConfigMaps in(KubeClient client, String namespace) throws IOException {
         JsonObject body = new JsonObject();
         body.add("metadata", metadata(namespace));
@@ -27,7 +27,7 @@ record ConfigMaps(KubeClient client, String namespace) {
         return metadata;
     }
 
-    /** The same objects at another API server. */
+    /** Returns a client for the same namespace on another API server. */
     ConfigMaps at(KubeClient other) {
         return new ConfigMaps(other, namespace);
     }
@@ -49,7 +49,11 @@ record ConfigMaps(KubeClient client, String namespace) {
         return client.post(path(), body(metadata(name), text));
     }
 
-    /** @param known the version that is to be replaced; if it is not the last one, nothing is */
+    /**
+     * Updates an object.
+     *
+     * @param known the version to replace; the update fails with a conflict if it is not the latest
+     */
     Answer update(Version known, String text) throws IOException {
         JsonObject metadata = metadata(known.name());
         metadata.addProperty("resourceVersion", Long.toString(known.revision()));
@@ -64,7 +68,7 @@ record ConfigMaps(KubeClient client, String namespace) {
         return client.delete(path() + "/" + name);
     }
 
-    /** Without a resource version, which is to say: with all that was acknowledged. */
+    /** Lists the objects. Without a resource version in {@code query}, the list includes all acknowledged writes. */
     Answer list(String query) throws IOException {
         return client.get(path() + query);
     }

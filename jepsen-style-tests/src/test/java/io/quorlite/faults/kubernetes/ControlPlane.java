@@ -13,7 +13,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Programs of a control plane on one store, with their files in one folder. Not thread-safe. */
+/** The processes of a Kubernetes control plane that share one store and one folder. Not thread-safe. */
 final class ControlPlane implements AutoCloseable {
     private static final long COMMAND_SECONDS = 60;
 
@@ -30,9 +30,9 @@ final class ControlPlane implements AutoCloseable {
     }
 
     /**
-     * Without any program at first.
+     * Creates a control plane without processes.
      *
-     * @param store options that tell an API server where it is
+     * @param store the API server options that locate the store
      */
     static ControlPlane create(Path folder, List<String> store) throws IOException, GeneralSecurityException {
         byte[] secret = new byte[16];
@@ -44,24 +44,26 @@ final class ControlPlane implements AutoCloseable {
         return new ControlPlane(folder, store, token);
     }
 
-    /** Returns when it serves. Two that begin a cluster at once would be in each other's way. */
+    /**
+     * Starts an API server and waits until it is ready, because two servers must not bootstrap a cluster concurrently.
+     */
     void start(String... options) throws IOException, InterruptedException {
         List<String> all = new ArrayList<>(store);
         all.addAll(List.of(options));
         servers.add(ApiServer.start(folder, "kube-apiserver-" + (servers.size() + 1), token, all));
     }
 
-    /** From 1 on, in the order in which they were started. */
+    /** Returns an API server by its 1-based start order. */
     ApiServer server(int number) {
         return servers.get(number - 1);
     }
 
-    /** For files that its programs read. */
+    /** Returns the folder for files that the processes read. */
     Path folder() {
         return folder;
     }
 
-    /** What {@code kubectl} prints, at the first API server. */
+    /** Runs {@code kubectl} against the first API server, and returns its output. */
     String kubectl(String... arguments) throws IOException, InterruptedException {
         List<String> command =
                 new ArrayList<>(List.of(KubePrograms.require("kubectl").toString(), "--kubeconfig=" + kubeconfig()));
@@ -79,7 +81,7 @@ final class ControlPlane implements AutoCloseable {
         return Files.readString(output);
     }
 
-    /** Starts a controller manager that runs the named controllers alone. */
+    /** Starts a controller manager that runs only the named controllers. */
     void controllers(String names) throws IOException {
         others.add(new ProcessBuilder(
                         KubePrograms.require("kube-controller-manager").toString(),

@@ -12,7 +12,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The scenarios on a real etcd: what fails here, too, is not the store's fault. Only where it is asked for, by {@code -Dtest=EtcdControlIT}. */
+/**
+ * Runs the scenarios on a real etcd as a control: a failure here is not caused by Quorlite. Runs only with
+ * {@code -Dtest=EtcdControlIT}.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @RealTime
 @SafetyVerdict

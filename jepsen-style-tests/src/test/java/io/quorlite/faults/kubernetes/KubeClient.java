@@ -23,18 +23,29 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
-/** Calls to one API server, with all rights. What it answers is returned as it is, refusals too; nothing is tried again. Thread-safe. */
+/**
+ * An HTTP client of one API server, with admin permissions. It returns error responses unchanged and never retries.
+ * Thread-safe.
+ */
 final class KubeClient {
-    private static final Duration LIMIT = Duration.ofSeconds(75); // the API server gives up on a call after a minute
+    private static final Duration LIMIT = Duration.ofSeconds(75); // the API server times out a call after a minute
     private static final String JSON = "application/json";
 
     private final HttpClient client;
     private final String url;
     private final String token;
 
-    /** @param body an empty object where there is no JSON in the answer */
+    /**
+     * An HTTP response.
+     *
+     * @param body the JSON body, or an empty object if the response is not JSON
+     */
     record Answer(int status, JsonObject body) {
-        /** @throws AssertionError if the status is another */
+        /**
+         * Returns the body.
+         *
+         * @throws AssertionError if the status is not {@code expected}
+         */
         JsonObject expect(int expected) {
             if (status != expected) {
                 throw new AssertionError("expected " + expected + ", not " + status + ": " + body);
@@ -42,13 +53,17 @@ final class KubeClient {
             return body;
         }
 
-        /** In the API server's words, such as {@code Conflict}; empty for none. */
+        /** Returns the API server's failure reason, such as {@code Conflict}, or an empty string. */
         String reason() {
             return body.has("reason") ? body.get("reason").getAsString() : "";
         }
     }
 
-    /** @param authority the certificates that the server's own may come from */
+    /**
+     * Creates a client.
+     *
+     * @param authority a file with the CA certificates to trust
+     */
     KubeClient(String url, String token, Path authority) throws IOException {
         this.url = url;
         this.token = token;
@@ -87,7 +102,11 @@ final class KubeClient {
         return send(request(path).header("Content-Type", JSON).PUT(BodyPublishers.ofString(body.toString())));
     }
 
-    /** @param kind of patch, as its media type: {@code merge-patch+json}, {@code apply-patch+yaml} */
+    /**
+     * Sends a patch.
+     *
+     * @param kind the patch's media subtype, such as {@code merge-patch+json} or {@code apply-patch+yaml}
+     */
     Answer patch(String path, String kind, JsonObject body) throws IOException {
         return send(request(path)
                 .header("Content-Type", "application/" + kind)
@@ -98,7 +117,10 @@ final class KubeClient {
         return send(request(path).DELETE());
     }
 
-    /** Hands over each line of the answer until that ends. Returns the status; of another than 200 there are no lines. */
+    /**
+     * Passes each line of a streamed response to {@code each}, and returns the status when the stream ends. Passes no
+     * lines unless the status is 200.
+     */
     int follow(String path, Consumer<JsonObject> each) throws IOException {
         HttpResponse<Stream<String>> answer = send(request(path).GET(), BodyHandlers.ofLines());
         try (Stream<String> lines = answer.body()) {

@@ -12,15 +12,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Kubernetes' programs, where this machine has them: in the folder that {@code KUBEBUILDER_ASSETS} names, as Kubernetes' own tools have it,
- * else on the path.
+ * Locates Kubernetes binaries: in the folder that {@code KUBEBUILDER_ASSETS} names, as Kubernetes' tools do, and
+ * otherwise on the {@code PATH}.
  */
 final class KubePrograms {
     private static final String FOLDER = "KUBEBUILDER_ASSETS";
 
     private KubePrograms() {}
 
-    /** Ends the test as skipped, and says why where everybody sees it, if there is none. */
+    /** Returns a binary's path. If it is missing, prints the reason and skips the test. */
     static Path require(String name) {
         Optional<Path> found = find(name, System.getenv(FOLDER), System.getenv("PATH"));
         if (found.isEmpty()) {

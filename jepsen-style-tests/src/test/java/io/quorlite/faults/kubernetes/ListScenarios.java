@@ -13,12 +13,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
 
-/** Many objects, and what lists and watches show of them. Each test has a namespace of its own. */
+/** Scenarios for lists and watches of many objects. Each test uses its own namespace. */
 interface ListScenarios extends Scenarios {
     int MANY = Integer.getInteger("kubernetes.objects", 5_000);
 
     @Test
-    default void pagesShowOneMoment() throws Exception {
+    default void paginatedListIsConsistentSnapshot() throws Exception {
         for (ApiServer server : List.of(plane().server(1), plane().server(2))) {
             ConfigMaps objects = ConfigMaps.in(server.client(), "pages-" + server.name());
             List<Version> written = new ArrayList<>();
@@ -42,7 +42,7 @@ interface ListScenarios extends Scenarios {
     }
 
     @Test
-    default void whatOneApiServerAcknowledgesTheOtherShows() throws Exception {
+    default void eachApiServerShowsWritesThatTheOtherAcknowledged() throws Exception {
         try (SteadyObjects objects = SteadyObjects.begin("shared", List.of(plane().server(1), plane().server(2)))) {
             objects.awaitMore(300);
             System.out.println("two API servers: " + objects.judge());
@@ -50,7 +50,7 @@ interface ListScenarios extends Scenarios {
     }
 
     @Test
-    default void manyObjectsAreListedAndWatchedInWhole() throws Exception {
+    default void listsAndWatchesManyObjectsCompletely() throws Exception {
         ConfigMaps objects = ConfigMaps.in(plane().server(1).client(), "many");
         ExecutorService clients = Executors.newFixedThreadPool(16);
         try (SteadyWatch watch = SteadyWatch.begin(objects)) {

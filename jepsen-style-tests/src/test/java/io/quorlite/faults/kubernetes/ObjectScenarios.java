@@ -12,9 +12,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** What users and controllers do to single objects. Each test has a namespace of its own. */
+/** Scenarios for operations on single objects. Each test uses its own namespace. */
 interface ObjectScenarios extends Scenarios {
-    /** An option of API servers, so that events end while somebody waits for it. */
+    /** An API server option that makes events expire within a test's timeout. */
     String EVENTS = "--event-ttl=5s";
 
     Duration LIMIT = Duration.ofSeconds(60);
@@ -24,7 +24,7 @@ interface ObjectScenarios extends Scenarios {
     }
 
     @Test
-    default void allIsWellOnceItHasBooted() throws Exception {
+    default void apiServerReportsEtcdReady() throws Exception {
         String ready = plane().kubectl("get", "--raw", "/readyz?verbose");
         assertThat(ready).contains("[+]etcd ok", "[+]etcd-readiness ok").doesNotContain("[-]");
         System.out.println("kube-apiserver "
@@ -32,7 +32,7 @@ interface ObjectScenarios extends Scenarios {
     }
 
     @Test
-    default void writesReplaceTheVersionTheyKnowAndNoOther() throws Exception {
+    default void updateRequiresLatestResourceVersion() throws Exception {
         ConfigMaps objects = ConfigMaps.in(plane().server(1).client(), "writes");
         Version first = ConfigMaps.version(objects.create("a", "one").expect(201));
         assertThat(objects.create("a", "two").reason()).isEqualTo("AlreadyExists");
@@ -50,7 +50,7 @@ interface ObjectScenarios extends Scenarios {
     }
 
     @Test
-    default void fieldsBelongToWhoAppliedThem() throws Exception {
+    default void serverSideApplyTracksFieldOwnership() throws Exception {
         ConfigMaps objects = ConfigMaps.in(plane().server(1).client(), "apply");
         String body = "{'apiVersion': 'v1', 'kind': 'ConfigMap', 'metadata': {'name': 'a'}, 'data': {'%s': '%s'}}";
         String path = objects.path() + "/a?fieldManager=";
@@ -64,7 +64,7 @@ interface ObjectScenarios extends Scenarios {
         JsonObject forced = client.patch(path + "two&force=true", apply, json(body.formatted("text", "2")))
                 .expect(200);
 
-        // what it applied before and does not any more is gone
+        // A field that the manager no longer applies is removed.
         assertThat(forced.getAsJsonObject("data")).isEqualTo(json("{'text': '2'}"));
     }
 
@@ -93,7 +93,7 @@ interface ObjectScenarios extends Scenarios {
     }
 
     @Test
-    default void customResourcesComeAndGoWithTheirDefinition() throws Exception {
+    default void deletingCrdDeletesItsCustomResources() throws Exception {
         KubeClient client = plane().server(1).client();
         String definitions = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
         String widgets = "/apis/example.org/v1/namespaces/default/widgets";
@@ -122,7 +122,7 @@ interface ObjectScenarios extends Scenarios {
     }
 
     @Test
-    default void eventsEndWithTheirTime() throws Exception {
+    default void eventsExpireAfterTtl() throws Exception {
         KubeClient client = plane().server(1).client();
         String events = "/api/v1/namespaces/default/events";
         client.post(events, json("{'metadata': {'name': 'short'}, 'involvedObject': {'namespace': 'default'}}"))
@@ -133,8 +133,8 @@ interface ObjectScenarios extends Scenarios {
     }
 
     @Test
-    default void aDeletedNamespaceTakesAllWithIt() throws Exception {
-        KubePrograms.require("kube-controller-manager"); // whose work it is
+    default void deletingNamespaceDeletesItsObjects() throws Exception {
+        KubePrograms.require("kube-controller-manager"); // it performs the deletion
         ConfigMaps objects = ConfigMaps.in(plane().server(1).client(), "leaving");
         for (int i = 0; i < 20; i++) {
             objects.create("a" + i, "").expect(201);

@@ -16,8 +16,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.opentest4j.TestAbortedException;
 
 /**
- * Two API servers on one cluster for all tests of a class, by the Unix socket of one node or by TLS with the certificate that nodes keep for
- * clients. The first is as it comes; the second has no cache, so that the store answers each list and watch. What fails leaves logs below
+ * A test base with two API servers on one Quorlite cluster, shared by all tests of a class. They connect through the
+ * Unix socket of a single node, or over TLS with the nodes' client certificate. The first has default settings. The
+ * second has no watch cache, so the store serves each list and watch. Failures leave logs below
  * {@code target/evidence}.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
-/** One node, reached by its Unix socket. */
+/** Runs the Kubernetes scenarios on one node, through its Unix socket. */
 @RealTime
 @SingleJdk
 @SafetyVerdict
@@ -26,7 +26,7 @@ class OneNodeIT extends OnCluster {
     }
 
     @Test
-    void nothingIsLostWhereTheOnlyNodeIsKilledAndStartedAgain() throws Exception {
+    void losesNoWritesWhenSingleNodeIsKilledAndRestarted() throws Exception {
         try (SteadyObjects objects = SteadyObjects.begin("restarted", List.of(plane().server(1), plane().server(2)))) {
             objects.awaitMore(200);
             AgentNode node = cluster().node(1);
@@ -38,7 +38,7 @@ class OneNodeIT extends OnCluster {
     }
 
     @Test
-    void anApiServerFindsAllThatTheOneBeforeHad() throws Exception {
+    void restartedApiServerReadsExistingObjects() throws Exception {
         ConfigMaps objects = ConfigMaps.in(plane().server(2).client(), "api-restarted");
         Version written = ConfigMaps.version(objects.create("a", "one").expect(201));
         plane().server(2).restart();

@@ -2,10 +2,10 @@ package io.quorlite.faults.kubernetes;
 
 import java.util.List;
 
-/** What scenarios find: two API servers, and the store below them. */
+/** The environment of a scenario: two API servers and their store. */
 interface Scenarios {
     ControlPlane plane();
 
-    /** The keys that begin so, as the store has them. */
+    /** Returns the store's keys with this prefix. */
     List<String> stored(String prefix) throws Exception;
 }

@@ -21,23 +21,23 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Objects that are created, changed and deleted all the time, and listed and watched meanwhile, at several API servers in turn. What has no
- * certain outcome is asked again, as controllers do. {@link #judge} ends it and says whether anything was wrong.
+ * A load that continuously creates, updates, deletes, lists and watches objects on several API servers in turn. Like a
+ * controller, it retries requests of unknown outcome. {@link #judge} stops the load and checks the results.
  */
 final class SteadyObjects implements AutoCloseable {
     private static final int WRITERS = 4;
     private static final int VERSIONS = 4;
 
-    /** One of so many stays; the others are deleted. */
+    /** One object in this many is kept; the others are deleted. */
     private static final int STAYS = 10;
 
-    private static final long REST_MILLIS = 20; // both cores belong to the nodes and API servers as well
+    private static final long REST_MILLIS = 20; // leaves CPU time for the nodes and API servers
     private static final long LIST_REST_MILLIS = 200;
     private static final long RETRY_SECONDS = 60;
     private static final long RETRY_PAUSE_MILLIS = 50;
     private static final int FAULTS_SHOWN = 20;
 
-    /** An object behind all others: who has been told of it has been told of all. */
+    /** The name of the sentinel object, which is written last. A watch that has received it has received all writes. */
     private static final String LAST = "last";
 
     private final List<ConfigMaps> servers = new ArrayList<>();
@@ -53,7 +53,11 @@ final class SteadyObjects implements AutoCloseable {
         Answer at(ConfigMaps server) throws IOException;
     }
 
-    /** @param repeated whether an attempt before may have been successful as well */
+    /**
+     * The final response to a request.
+     *
+     * @param repeated whether the request was retried, so that an earlier attempt may have succeeded
+     */
     private record Outcome(Answer answer, boolean repeated) {}
 
     private interface Work {
@@ -62,7 +66,7 @@ final class SteadyObjects implements AutoCloseable {
 
     private SteadyObjects() {}
 
-    /** In a new namespace, at all of {@code servers}. */
+    /** Starts the load on all {@code servers}, in a new namespace. */
     static SteadyObjects begin(String namespace, List<ApiServer> servers) throws IOException {
         SteadyObjects all = new SteadyObjects();
         ConfigMaps first = ConfigMaps.in(servers.get(0).client(), namespace);
@@ -101,7 +105,7 @@ final class SteadyObjects implements AutoCloseable {
 
     // ---- writers
 
-    /** One object's life. */
+    /** Creates, updates and usually deletes one object after another, until the load stops. */
     private void write(int writer) throws InterruptedException {
         int number = writer;
         for (int object = 0; !stop; object++) {
@@ -129,7 +133,7 @@ final class SteadyObjects implements AutoCloseable {
         Outcome outcome = insist(number, call);
         Answer answer = outcome.answer();
         if (answer.status() == 409 && outcome.repeated()) {
-            // nobody else writes this object: what was in the way is an attempt without an answer
+            // This object has one writer, so the conflict comes from an earlier attempt whose response was lost.
             answer = insist(number, server -> server.get(name)).answer();
         }
         if (answer.status() != 200 && answer.status() != 201) {
@@ -152,7 +156,7 @@ final class SteadyObjects implements AutoCloseable {
         writings.deleted(name);
     }
 
-    /** Until there is an answer that says what happened. */
+    /** Retries a call on successive servers until the response is definite. */
     private Outcome insist(int first, Call call) throws InterruptedException {
         long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(RETRY_SECONDS);
         for (int number = first; ; number++) {
@@ -185,7 +189,7 @@ final class SteadyObjects implements AutoCloseable {
                 lists.incrementAndGet();
             }
         } catch (IOException e) {
-            // the next one is as good
+            // ignored: another list follows
         }
         TimeUnit.MILLISECONDS.sleep(LIST_REST_MILLIS);
     }
@@ -196,7 +200,7 @@ final class SteadyObjects implements AutoCloseable {
         }
     }
 
-    /** So many more than now. */
+    /** Waits for {@code count} more acknowledged versions. */
     void awaitMore(int count) throws InterruptedException {
         int goal = writings.count() + count;
         Waiting.until(count + " more versions", Duration.ofSeconds(90), () -> {
@@ -209,7 +213,10 @@ final class SteadyObjects implements AutoCloseable {
         assertThat(faults.stream().limit(FAULTS_SHOWN)).isEmpty();
     }
 
-    /** Ends all, and compares what is there, and what was told, with what was acknowledged. Returns a line that sums it up. */
+    /**
+     * Stops the load, and checks the final lists and the watch events against the acknowledged writes. Returns a
+     * one-line summary.
+     */
     String judge() throws IOException, InterruptedException {
         stopWriting();
         writings.begins(LAST);

@@ -13,11 +13,11 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A watch that goes on from the last version it was told of whenever it ends, by itself or by a fault. One that cannot, as the API server no
- * longer knows what came next, is at its end.
+ * A Kubernetes watch that resumes from its last resource version after each timeout or failure. It ends only if the API
+ * server returns 410 Gone.
  */
 final class SteadyWatch implements AutoCloseable {
-    /** It is resumed that often at least. */
+    /** The timeout of each watch request, after which the watch resumes. */
     private static final int SECONDS = 5;
 
     private static final int GONE = 410;
@@ -36,7 +36,7 @@ final class SteadyWatch implements AutoCloseable {
         this.revision = revision;
     }
 
-    /** From now on. */
+    /** Starts a watch at the current resource version. */
     static SteadyWatch begin(ConfigMaps objects) throws IOException {
         JsonObject list = objects.list("?limit=1").expect(200);
         SteadyWatch watch = new SteadyWatch(objects, ConfigMaps.revision(list));
@@ -54,7 +54,7 @@ final class SteadyWatch implements AutoCloseable {
                     end = "what comes after " + revision + " is gone";
                 }
             } catch (IOException e) {
-                // as when it ends by itself
+                // resume, as after a timeout
             }
             resumed++;
             rest();
@@ -87,7 +87,7 @@ final class SteadyWatch implements AutoCloseable {
         }
     }
 
-    /** Until it has been told of all up to there, or has ended. */
+    /** Waits until the watch has reached revision {@code goal} or has ended. */
     void await(long goal) throws InterruptedException {
         Waiting.until(
                 "the watch to come from " + revision + " to " + goal,
@@ -103,7 +103,7 @@ final class SteadyWatch implements AutoCloseable {
         return resumed;
     }
 
-    /** Why it could not go on. */
+    /** Returns why the watch could not resume, or empty while it is running. */
     Optional<String> end() {
         return Optional.ofNullable(end);
     }

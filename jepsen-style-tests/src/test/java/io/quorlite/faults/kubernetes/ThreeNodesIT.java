@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** Three nodes, reached by TLS. */
+/** Runs the Kubernetes scenarios on three nodes, over TLS. */
 @RealTime
 @SingleJdk
 @SafetyVerdict
@@ -26,16 +26,16 @@ class ThreeNodesIT extends OnCluster {
     }
 
     @Test
-    void nothingIsLostMissedOrStaleWhereLeadersAreKilled() throws Exception {
+    void noLostWritesMissedEventsOrStaleListsWhenLeadersAreKilled() throws Exception {
         long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(SECONDS);
         int kills = 0;
         try (SteadyObjects objects = SteadyObjects.begin("killed", List.of(plane().server(1), plane().server(2)))) {
             AgentNode leader = cluster().leader();
-            do { // one at least, however short the time
+            do { // kill at least one leader, however short the run
                 long nextNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(PERIOD_SECONDS);
                 leader.kill();
                 kills++;
-                objects.awaitMore(20); // of the two others
+                objects.awaitMore(20); // served by the other two nodes
                 RunningCommand start = leader.begin("start");
                 leader = cluster().leader();
                 assertThat(start.await(START_SECONDS).exitCode()).isZero();

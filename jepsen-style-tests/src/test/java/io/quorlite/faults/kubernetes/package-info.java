@@ -1,5 +1,5 @@
 /**
- * Real API servers of Kubernetes on clusters as operators make them. Only where a machine has the programs, and only with the Maven profile
+ * Tests with real Kubernetes API servers on real clusters. They need the Kubernetes binaries and the Maven profile
  * {@code kubernetes}.
  */
 @NullMarked

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Mutants fit the server as it is: whoever renames a method in it finds out here, not in a long run. */
+/** Checks that the mutants still match the server's code, so that a renamed method fails here and not in a long run. */
 class MutantsTest {
     private static final int MUTANTS_MIN = 20;
 
@@ -27,14 +27,14 @@ class MutantsTest {
     }
 
     @Test
-    void areManyAndHaveNamesOfTheirOwn() {
+    void hasEnoughMutantsWithUniqueNames() {
         assertThat(Mutants.all()).hasSizeGreaterThanOrEqualTo(MUTANTS_MIN);
         assertThat(Mutants.all().stream().map(Mutant::name)).doesNotHaveDuplicates();
     }
 
     @ParameterizedTest
     @MethodSource("mutants")
-    void namesACellThatCanBeRun(Mutant mutant) {
+    void mutantNamesValidShortCell(Mutant mutant) {
         Cell cell = Cell.of(mutant.workload(), mutant.nemesis(), 3, mutant.seconds(), 1);
 
         assertThat(cell.seconds()).as("a bounded run").isLessThanOrEqualTo(30);
@@ -42,7 +42,7 @@ class MutantsTest {
 
     @ParameterizedTest
     @MethodSource("mutants")
-    void changesTheClassesItNamesIntoOnesThatTheJvmAccepts(Mutant mutant) throws Exception {
+    void mutantChangesItsClassesAndPassesBytecodeVerification(Mutant mutant) throws Exception {
         Map<String, byte[]> changed = new HashMap<>();
         for (String type : mutant.types()) {
             changed.put(type, rewritten(mutant, type));
@@ -54,14 +54,14 @@ class MutantsTest {
             Class<?> loaded = loader.loadClass(entry.getKey());
             assertThat(entry.getValue()).as(entry.getKey()).isNotEqualTo(original(entry.getKey()));
             assertThat(loaded.getClassLoader()).isSameAs(loader);
-            // for its methods the JVM verifies the class
+            // Listing the methods makes the JVM verify the class.
             assertThat(loaded.getDeclaredMethods()).isNotEmpty();
         }
     }
 
-    /** It calls the hub by names that no compiler sees. */
+    /** This mutant calls the hub by reflection, which the compiler cannot check. */
     @Test
-    void theHubThatPassesOverACopyGoesOnBehindIt() throws Exception {
+    void snapshotGapMutantAdvancesHubRevision() throws Exception {
         Mutant mutant = Mutants.all().stream()
                 .filter(any -> any.name().equals("gap-after-copy"))
                 .findFirst()
@@ -84,7 +84,10 @@ class MutantsTest {
         return ClassFileLocator.ForClassLoader.ofSystemLoader().locate(type).resolve();
     }
 
-    /** Loads all of ours anew, some of it changed: what is private to a package finds its neighbours in the same loader. */
+    /**
+     * Reloads all Quorlite classes, some of them modified. Package-private access requires that they share one class
+     * loader.
+     */
     private static final class ServerLoader extends ClassLoader {
         private final Map<String, byte[]> changed;
 

@@ -16,7 +16,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The life of the package on a host with systemd: nothing runs that nobody made, and nothing is lost that somebody did. */
+/**
+ * The Debian package's lifecycle on a systemd host. No node runs until the user creates one, and removing the package
+ * never deletes data.
+ */
 @Full
 @RealTime
 class DebianPackageTest {
@@ -59,11 +62,11 @@ class DebianPackageTest {
             assertThat(host.run("node-agent upgrade run --yes").all()).contains("serves again");
             assertThat(printed(host, PROGRAM)).isEqualTo("/usr/lib/quorlite/1.2.0-SNAPSHOT/runtime/bin/java\n");
 
-            printed(host, "dpkg -i " + newer); // whole again
+            printed(host, "dpkg -i " + newer); // reinstall, to undo the edit
             printed(host, "node-agent upgrade run --yes");
             assertThat(printed(host, PROGRAM)).isEqualTo("/usr/lib/quorlite/1.2.0/runtime/bin/java\n");
             assertThat(printed(host, "find /etc/systemd -name node-agent.service -type f"))
-                    .isEmpty(); // the package's is in force
+                    .isEmpty(); // the package's own unit is used
 
             printed(host, "dpkg -r quorlite");
             assertThat(host.run("pgrep java").exitCode()).isEqualTo(1);
@@ -88,7 +91,7 @@ class DebianPackageTest {
         return ended.out();
     }
 
-    /** Packages {@code program} as this version; returns the package's name in the copy. */
+    /** Packages {@code program} with this version, and returns the package's path inside the host copy. */
     private String packaged(Path program, String version) throws Exception {
         Path tree = folder.resolve("quorlite-" + version);
         run("cp", "-al", program.toString(), tree.toString());
@@ -104,7 +107,7 @@ class DebianPackageTest {
         return "quorlite_" + version.replace('-', '~') + "_amd64.deb";
     }
 
-    /** Of one tree there is one package, whoever makes it, and when. */
+    /** Asserts that packaging the same tree again gives a byte-identical package. */
     private void isMadeAlike(String version) throws Exception {
         Path made = folder.resolve(file(version));
         Path first = Files.move(made, folder.resolve("first.deb"));
@@ -113,7 +116,7 @@ class DebianPackageTest {
         Files.delete(first);
     }
 
-    /** A tree like that of the archive, without what makes starts quick and takes a minute to make. */
+    /** Builds a tree like the release archive's, but without the AOT caches, which take a minute to create. */
     private Path program() throws Exception {
         Path program = folder.resolve("program");
         Path built = AGENT.resolve("target");
@@ -135,7 +138,7 @@ class DebianPackageTest {
         return program;
     }
 
-    /** Native libraries are loaded from where they are: a service may write nothing there. */
+    /** Extracts a native library into {@code lib/native}, because the service may not write there at run time. */
     private static void unpack(Path program, String jar, String library) throws Exception {
         try (Stream<Path> jars = Files.list(program.resolve("lib"))) {
             Path found = jars.filter(file -> file.getFileName().toString().startsWith(jar + "-"))

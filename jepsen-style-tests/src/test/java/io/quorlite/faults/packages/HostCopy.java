@@ -18,11 +18,11 @@ import java.util.stream.Stream;
 import org.opentest4j.TestAbortedException;
 
 /**
- * A copy of this host that its own systemd has booted: packages are installed in it, services run, and all is gone with it. It has a network
- * of its own, and its changes are kept in memory. Needs root. Not thread-safe.
+ * A disposable container with a copy of this host, booted by its own systemd, for installing packages and running
+ * services. It has its own network, and keeps its changes in memory. Needs root. Not thread-safe.
  */
 final class HostCopy implements AutoCloseable {
-    /** Where the copy has the folder that it shares with this host. */
+    /** The path inside the container of the folder that it shares with the host. */
     static final Path SHARED = Path.of("/tmp/shared");
 
     private static final Duration BOOT_MAX = Duration.ofSeconds(60);
@@ -33,7 +33,11 @@ final class HostCopy implements AutoCloseable {
     private final Process process;
     private final String first;
 
-    /** @throws TestAbortedException with the reason, where this host does not allow it */
+    /**
+     * Boots the container.
+     *
+     * @throws TestAbortedException if this host does not support it
+     */
     HostCopy(Path folder) throws IOException, InterruptedException {
         this.folder = folder;
         this.group = Files.createDirectory(processGroups()
@@ -86,7 +90,7 @@ final class HostCopy implements AutoCloseable {
         return folder.resolve("boot.log");
     }
 
-    /** Runs a line of a shell in the copy, as root, to its end. */
+    /** Runs a shell command as root in the container, and waits for it to exit. */
     Command run(String line) throws IOException, InterruptedException {
         return RunningCommand.start(
                         Path.of("nsenter"),
@@ -106,7 +110,8 @@ final class HostCopy implements AutoCloseable {
 
     @Override
     public void close() throws IOException, InterruptedException {
-        process.children().forEach(ProcessHandle::destroyForcibly); // and with the first process all others
+        // killing the namespace's first process kills all others
+        process.children().forEach(ProcessHandle::destroyForcibly);
         process.destroyForcibly();
         process.waitFor();
         Waiting.until("the end of all processes", BOOT_MAX, this::isGroupGone);

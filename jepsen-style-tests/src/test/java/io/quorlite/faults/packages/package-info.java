@@ -1,4 +1,4 @@
-/** What is installed on hosts, tried on a copy of this one. */
+/** Tests of operating system packages, in a disposable copy of this host. */
 @NullMarked
 package io.quorlite.faults.packages;
 

@@ -33,7 +33,7 @@ class RunFolderTest {
     private Path parent;
 
     @Test
-    void writesWhatARunLeaves() throws IOException {
+    void writesResultsAndReport() throws IOException {
         RunFolder folder = RunFolder.create(parent.resolve("run"));
         AtomicLong clock = new AtomicLong();
         try (HistoryRecorder recorder = HistoryRecorder.create(folder.history(), () -> clock.addAndGet(1_000_000))) {
@@ -63,7 +63,7 @@ class RunFolderTest {
     }
 
     @Test
-    void thePageNeedsNothingElseAndEscapesWhatItShows() throws IOException {
+    void reportIsSelfContainedAndEscapesFindings() throws IOException {
         String page = page(SimulatedRun.lines(1, 50, 0.2));
 
         assertThat(page).doesNotContain("http", "src=", "@import", "{{", "<b> at");
@@ -74,7 +74,7 @@ class RunFolderTest {
     }
 
     @Test
-    void textOfTheRunCannotEndTheScript() throws IOException {
+    void historyTextCannotCloseScriptElement() throws IOException {
         Request odd = new WorkloadRequest.SetAdd("</script><script>alert(1)", "{{style}}");
         String page = page(List.of(new HistoryLine.Invoked(0, 0, "n1", odd)));
 
@@ -83,14 +83,14 @@ class RunFolderTest {
     }
 
     @Test
-    void aWorkersProcessesShareALane() throws IOException {
+    void processesOfOneWorkerShareTimelineLane() throws IOException {
         List<HistoryLine> lines = SimulatedRun.lines(3, 500, 0.5);
 
         assertThat(data(page(lines)).lanes()).isLessThanOrEqualTo(6 + 1);
     }
 
     @Test
-    void isBoundedAndSaysSo() throws IOException {
+    void limitsTimelineAndReportsOmittedOperations() throws IOException {
         List<HistoryLine> lines = new ArrayList<>();
         for (int i = 0; i < Timeline.OPERATIONS_MAX + 5; i++) {
             lines.add(new HistoryLine.Invoked(i, 0, "n1", new WorkloadRequest.BankRead()));

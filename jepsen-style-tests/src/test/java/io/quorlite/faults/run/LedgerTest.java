@@ -16,7 +16,7 @@ class LedgerTest {
     Path folder;
 
     @Test
-    void knowsWhatWasValidWithThisBuildAlsoAfterItWasClosed() throws IOException {
+    void remembersValidCellsPerBuildAfterReopening() throws IOException {
         open("one").add(result(Verdict.valid("bank", "all there")));
 
         assertThat(open("one").knowsValid(CELL)).isTrue();
@@ -30,7 +30,7 @@ class LedgerTest {
     }
 
     @Test
-    void whatWasNotDecidedIsRunAgain() throws IOException {
+    void inconclusiveCellIsNotRememberedAsValid() throws IOException {
         Ledger ledger = open("one");
         ledger.add(result(Verdict.unknown("bank", "no time")));
 
@@ -38,7 +38,7 @@ class LedgerTest {
     }
 
     @Test
-    void theTableShowsTheLastRunOfEachCell() throws IOException {
+    void tableShowsLastRunOfEachCell() throws IOException {
         Ledger ledger = open("one");
         ledger.add(result(Verdict.unknown("bank", "no time")));
         ledger.add(result(Verdict.valid("bank", "all there")));
@@ -52,7 +52,7 @@ class LedgerTest {
     }
 
     @Test
-    void oneFaultOnThreeNodesIsAPlaceInAGrid() throws IOException {
+    void tableShowsSingleFaultsOnThreeNodesAsGrid() throws IOException {
         Ledger ledger = open("one");
         for (String cell : List.of("bank kill-one", "lock kill-one", "membership kill-one", "membership none")) {
             String[] words = cell.split(" ");

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class MatrixTest {
     @Test
-    void quickHasEveryWorkloadInTwelveCellsOrMore() {
+    void quickMatrixCoversEveryWorkload() {
         List<Cell> cells = Matrix.of("quick", 1);
 
         Set<Workload> workloads = EnumSet.noneOf(Workload.class);
@@ -26,7 +26,7 @@ class MatrixTest {
     }
 
     @Test
-    void fullHasEveryWorkloadWithEveryFaultThatItCanMeet() {
+    void fullMatrixHasEveryCompatibleWorkloadAndFault() {
         List<Cell> cells = Matrix.of("full", 1);
 
         for (FaultKind fault : FaultKind.values()) {
@@ -43,12 +43,12 @@ class MatrixTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "Quick", "none"})
-    void refusesOtherNames(String name) {
+    void rejectsUnknownMatrixName(String name) {
         assertThatThrownBy(() -> Matrix.of(name, 1)).isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
-    void membersThatComeAndGoAreInEveryCellOfTheirWorkloadOnce() {
+    void membershipWorkloadIncludesMembersFaultOnce() {
         assertThat(Cell.of("membership", "kill-one+members", 3, 1, 1).nemesis()).isEqualTo("kill-one+members");
         assertThat(Cell.of("membership", "none", 3, 1, 1).nemesis()).isEqualTo("members");
         assertThat(Cell.of("register", "members", 3, 1, 1).changesMembers()).isTrue();
@@ -58,7 +58,7 @@ class MatrixTest {
     }
 
     @Test
-    void aCellsNameMakesTheCellAgain() {
+    void cellRoundTripsThroughItsCommandLineNames() {
         for (Cell cell : new ArrayList<>(Matrix.of("full", 7))) {
             assertThat(Cell.of(cell.workload().argument(), cell.nemesis(), cell.nodes(), cell.seconds(), cell.seed()))
                     .isEqualTo(cell);

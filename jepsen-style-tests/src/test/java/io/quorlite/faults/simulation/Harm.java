@@ -19,7 +19,10 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** A copy of a good history's lines, to be harmed in one place chosen by a seed. Not thread-safe. */
+/**
+ * A mutable copy of a valid history, into which a test injects one error at a place that a seed selects. Not
+ * thread-safe.
+ */
 public final class Harm {
     private final Random random;
     private final List<HistoryLine> lines;
@@ -30,9 +33,9 @@ public final class Harm {
     }
 
     /**
-     * Harms {@code wanted} good histories and hands each on, with its seed.
+     * Injects an error into {@code wanted} valid histories, and passes each to {@code then} with its seed.
      *
-     * @throws AssertionError if too few of the histories have what the harm needs
+     * @throws AssertionError if too few histories have a suitable place for the error
      */
     public static void each(
             int wanted, int calls, double unknownShare, Consumer<Harm> harm, BiConsumer<Integer, History> then) {
@@ -60,7 +63,7 @@ public final class Harm {
         return History.of(lines);
     }
 
-    /** Any of the operations that fit, or null where none does. */
+    /** Returns a random matching operation, or null if there is none. */
     public @Nullable Operation pick(Predicate<Operation> fits) {
         return any(history().operations().stream().filter(fits).toList());
     }
@@ -69,7 +72,7 @@ public final class Harm {
         return all.isEmpty() ? null : all.get(random.nextInt(all.size()));
     }
 
-    /** The lines at which a watch tells events that fit. */
+    /** Returns the indexes of the matching watch messages that contain events. */
     public List<Integer> told(Predicate<WatchHeard> fits) {
         List<Integer> found = new ArrayList<>();
         for (int i = 0; i < lines.size(); i++) {
@@ -94,7 +97,7 @@ public final class Harm {
         lines.set(index, line);
     }
 
-    /** Replaces the events that a line tells; takes the line away where none is left. */
+    /** Replaces the events of a line, or removes the line if {@code events} is empty. */
     public void setEvents(int index, List<KeyEvent> events) {
         WatchHeard old = heard(index);
         if (events.isEmpty()) {
@@ -109,7 +112,7 @@ public final class Harm {
                 old.nanos(), old.watch(), old.kind(), old.revision(), old.compactRevision(), old.fragment(), events);
     }
 
-    /** Changes every event that any watch tells; null takes it away. */
+    /** Applies {@code change} to every event of every watch. A null result removes the event. */
     public void changeEvents(Function<KeyEvent, @Nullable KeyEvent> change) {
         for (int i = lines.size() - 1; i >= 0; i--) {
             if (lines.get(i) instanceof WatchHeard heard && !heard.events().isEmpty()) {
@@ -128,12 +131,12 @@ public final class Harm {
         }
     }
 
-    /** Puts {@code line}, with the time of its new neighbour, before the line at {@code index}. */
+    /** Inserts {@code line} before the line at {@code index}. The caller must give it a fitting timestamp. */
     public void insert(int index, HistoryLine line) {
         lines.add(index, line);
     }
 
-    /** Moves a watch's message forward in time. */
+    /** Moves a watch message to an earlier line. */
     public void moveBefore(int index, int earlier) {
         WatchHeard old = (WatchHeard) lines.remove(index);
         lines.add(
@@ -154,19 +157,19 @@ public final class Harm {
                 new Completed(operation.returnNanos(), operation.process(), Outcome.OK, response, null));
     }
 
-    /** Ends an operation that is ok with a failure instead. */
+    /** Turns a successful operation into a failed one. */
     public void fail(Operation operation, Failure failure) {
         lines.set(
                 operation.returnIndex(),
                 new Completed(operation.returnNanos(), operation.process(), Outcome.FAIL, null, failure));
     }
 
-    /** Lets a new process make a call that ends at once, at the end of the run. */
+    /** Appends an instantaneous call by a new process. */
     public void append(Request request, @Nullable Response response, @Nullable Failure failure) {
         insertCall(lines.size(), request, response, failure);
     }
 
-    /** Lets a new process make a call that ends at once, before the line at {@code index}. */
+    /** Inserts an instantaneous call by a new process before the line at {@code index}. */
     public void insertCall(int index, Request request, @Nullable Response response, @Nullable Failure failure) {
         int process = 1_000_000 + lines.size();
         long nanos = index < lines.size()
@@ -177,7 +180,7 @@ public final class Harm {
         lines.add(index + 1, new Completed(nanos, process, outcome, response, failure));
     }
 
-    /** The last revision that any watch told. */
+    /** Returns the highest revision that any watch received. */
     public long lastRevision() {
         return lines.stream()
                 .filter(WatchHeard.class::isInstance)
@@ -187,7 +190,7 @@ public final class Harm {
                 .orElse(1);
     }
 
-    /** Where the line stands that ends the load. */
+    /** Returns the index of the last phase line, which ends the load. */
     public int settledLine() {
         for (int i = lines.size() - 1; i >= 0; i--) {
             if (lines.get(i) instanceof HistoryLine.Phase) {
@@ -197,7 +200,7 @@ public final class Harm {
         throw new IllegalStateException("never settled");
     }
 
-    /** What a harm needs; where it is not there, another history is taken. */
+    /** Returns {@code found}. If it is null, {@link #each} skips this history and tries the next seed. */
     public static <T> T needed(@Nullable T found) {
         if (found == null) {
             throw new NothingToHarm();

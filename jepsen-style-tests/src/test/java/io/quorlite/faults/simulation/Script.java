@@ -9,12 +9,12 @@ import io.quorlite.faults.history.Response;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A history written by hand: each step is one line, a millisecond after the last. */
+/** A builder of handwritten histories. Each step adds a line, one millisecond after the previous line. */
 public final class Script {
     private final List<HistoryLine> lines = new ArrayList<>();
     private int processes;
 
-    /** A call begins; the number is for its end. */
+    /** Adds an invocation, and returns the process number for its completion. */
     public int begin(Request request) {
         return begin("n1", request);
     }
@@ -41,7 +41,7 @@ public final class Script {
         return this;
     }
 
-    /** A call that is over before anything else happens. */
+    /** Adds a successful call that overlaps no other line. */
     public Script call(Request request, Response response) {
         return ok(begin(request), response);
     }
@@ -50,7 +50,7 @@ public final class Script {
         return ok(begin(node, request), response);
     }
 
-    /** A part of the run begins. */
+    /** Adds the start of a phase. */
     public Script phase(String name) {
         lines.add(new HistoryLine.Phase(now(), name));
         return this;

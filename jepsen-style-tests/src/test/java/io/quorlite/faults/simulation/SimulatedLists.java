@@ -14,7 +14,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** A good run of list transactions: each takes effect at one moment between its begin and end, or after if it is unknown. */
+/**
+ * Generates valid histories of list transactions. Each takes effect atomically between invocation and completion, or
+ * possibly later if its outcome is unknown.
+ */
 public final class SimulatedLists {
     private static final Failure REFUSED = new Failure(Failure.Kind.REFUSED, "no leader");
 

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/** What the workers of a simulated run ask for: a mixture of everything, with unique values. */
+/** Generates a random mix of requests with unique values for a simulated run. */
 final class SimulatedRequests {
     private final Random random;
     private final SimulatedStore store;
@@ -22,7 +22,7 @@ final class SimulatedRequests {
         this.store = store;
     }
 
-    /** Leases can be used once their grant is known to be done. */
+    /** Notes a completed call. A lease becomes usable after its grant is acknowledged. */
     void ended(StoreRequest request, HistoryLine.Completed line) {
         if (request instanceof StoreRequest.LeaseGrant grant && line.outcome() == Outcome.OK) {
             leases.add(grant.id());

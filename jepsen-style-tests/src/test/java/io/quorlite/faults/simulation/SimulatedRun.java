@@ -16,8 +16,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A run of some workers on a store that is right, from a seed: calls overlap, take effect anywhere between their begin and
- * end, fail before, or are lost sight of, to take effect later or never.
+ * Generates a valid history from a seed, by running workers against a correct store. Calls overlap and take effect
+ * between invocation and completion. Some fail, and some time out and take effect later or never.
  */
 public final class SimulatedRun {
     private static final Failure NO_ANSWER = new Failure(Failure.Kind.NO_ANSWER, "deadline");
@@ -30,9 +30,9 @@ public final class SimulatedRun {
     private final SimulatedRequests requests;
     private final SimulatedWatches watches;
     private final List<Worker> workers = new ArrayList<>();
-    /** Requests whose callers have given up, that may yet take effect. */
+    /** Requests that timed out and may still take effect. */
     private final List<StoreRequest> adrift = new ArrayList<>();
-    /** By lease: when it ends. */
+    /** The expiry time of each lease in nanoseconds, by lease id. */
     private final SortedMap<Long, Long> leaseEnds = new TreeMap<>();
 
     private int processes;
@@ -45,7 +45,10 @@ public final class SimulatedRun {
         this.watches = new SimulatedWatches(random, store, lines);
     }
 
-    /** The lines of a good run of {@code calls} calls, of which about {@code unknownShare} have an unknown outcome. */
+    /**
+     * Returns a valid history of {@code calls} calls, of which about the fraction {@code unknownShare} has an unknown
+     * outcome.
+     */
     public static List<HistoryLine> lines(long seed, int calls, double unknownShare) {
         SimulatedRun run = new SimulatedRun(seed, unknownShare);
         run.play(calls);
@@ -77,7 +80,7 @@ public final class SimulatedRun {
         finish();
     }
 
-    /** Every watch tells the rest; then one last read by each node. */
+    /** Lets all watches catch up, then adds a final read on each node. */
     private void finish() {
         watches.finish(nanos);
         lines.add(new HistoryLine.Phase(nanos, HistoryLine.Phase.SETTLED));
@@ -107,7 +110,7 @@ public final class SimulatedRun {
         return answer;
     }
 
-    /** One worker, and its present process. */
+    /** A worker and its current process number. */
     private final class Worker {
         private int process = processes++;
         private @Nullable StoreRequest request;

@@ -15,9 +15,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** A store in one map, applied to one request after another. Nothing of the checkers' own model is in it. */
+/** A sequential in-memory store. It shares no code with the checkers' model. */
 public final class SimulatedStore {
-    /** What a request gives: an answer or a refusal. */
+    /** The result of a request: a response or a failure. */
     public record Answer(Response response, @Nullable Failure failure) {
         static Answer of(Response response) {
             return new Answer(response, null);
@@ -86,13 +86,13 @@ public final class SimulatedStore {
         return Answer.of(withRevision(response, revision()));
     }
 
-    /** The answer of a node that has applied up to {@code revision} only. */
+    /** Returns the response of a node that has applied only up to {@code revision}. */
     public Response.RangeResult read(StoreRequest.Range range, long revision) {
         Response.RangeResult read = range(range, states.get((int) revision));
         return new Response.RangeResult(revision, read.kvs(), read.count(), read.more());
     }
 
-    /** Deletes the lease's keys in one revision. */
+    /** Deletes a lease and its keys in one revision. Returns false if the lease does not exist. */
     public boolean endLease(long id) {
         if (leases.remove(id) == null) {
             return false;

@@ -9,7 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/** Watches on a simulated store: they lag, catch up in batches, tell their progress, begin in the past and the future. */
+/**
+ * Watches on a simulated store. They lag, catch up in batches, report progress, and start at past or future revisions.
+ */
 final class SimulatedWatches {
     private static final int OPEN_MAX = 8;
 
@@ -43,7 +45,7 @@ final class SimulatedWatches {
         }
     }
 
-    /** One step: some watches tell something, and sometimes a new one begins. */
+    /** Performs one step: some watches deliver events, and occasionally a watch opens or ends. */
     void play(long nanos) {
         if (open.size() < OPEN_MAX && random.nextInt(40) == 0) {
             int from = random.nextInt(8);
@@ -121,7 +123,7 @@ final class SimulatedWatches {
         lines.add(new HistoryLine.WatchHeard(nanos, watch.id, Kind.EVENTS, store.revision(), 0, fragment, events));
     }
 
-    /** Ends a watch that is not one of those on everything. */
+    /** Ends a watch other than those on all keys. */
     private void end(long nanos, int position) {
         if (position < open.size()) {
             int id = open.remove(position).id;

@@ -1,4 +1,7 @@
-/** A small store that is right, and runs on it: histories for the checkers to accept, and to reject once harmed. */
+/**
+ * A small correct store and generators of histories. The checkers must accept these histories, and reject them after an
+ * error is injected.
+ */
 @NullMarked
 package io.quorlite.faults.simulation;
 

@@ -1,8 +1,8 @@
 package io.quorlite.faults.kubernetes.judging;
 
-/** What a watch told of an object. */
+/** A watch event for an object. */
 public record Event(Kind kind, Version version) {
-    /** As the API server calls them. */
+    /** The API server's event types. */
     public enum Kind {
         ADDED,
         MODIFIED,

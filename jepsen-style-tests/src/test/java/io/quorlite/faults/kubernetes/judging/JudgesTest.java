@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** What is right passes, and each way to be wrong is noticed. */
+/** The list and watch checkers accept correct results and detect each kind of error. */
 class JudgesTest {
     private static final Version A1 = new Version("a", 2, "one");
     private static final Version A2 = new Version("a", 4, "two");
@@ -22,7 +22,7 @@ class JudgesTest {
 
     private final Writings writings = new Writings();
 
-    /** Object a, written twice; b, written once and deleted. */
+    /** Records an object a that is written twice, and an object b that is written once and deleted. */
     private Map<String, Fate> written() {
         writings.begins("a");
         writings.written(A1);
@@ -39,13 +39,13 @@ class JudgesTest {
     }
 
     @Test
-    void aListWithTheLastVersionOfEachIsRight() {
+    void acceptsListWithLatestVersions() {
         assertThat(listed(written(), A2)).isEmpty();
         assertThat(listed(writings.now(), new Version("a", 6, "of meanwhile"))).isEmpty();
     }
 
     @Test
-    void aListThatIsStaleLacksOrInventsSomethingIsNoticed() {
+    void detectsStaleMissingAndUnexpectedListEntries() {
         Map<String, Fate> state = written();
 
         assertThat(listed(state)).singleElement().asString().startsWith("missing: a at 4");
@@ -63,7 +63,7 @@ class JudgesTest {
     }
 
     @Test
-    void whatHappensWhileAListIsMadeMayBeInItOrNot() {
+    void listMayOrMayNotReflectConcurrentWrites() {
         writings.begins("a");
         Map<String, Fate> begun = writings.now();
         writings.written(A1);
@@ -78,13 +78,13 @@ class JudgesTest {
     }
 
     @Test
-    void aWatchThatTellsEachVersionOnceAndInOrderIsRight() {
+    void acceptsWatchWithEachVersionOnceInOrder() {
         written();
         assertThat(WatchJudge.faults(ALL, writings)).isEmpty();
     }
 
     @Test
-    void eachEventThatAWatchMissesRepeatsOrSwapsIsNoticed() {
+    void detectsMissingDuplicateAndReorderedEvents() {
         written();
         for (int i = 0; i < ALL.size(); i++) {
             List<Event> missed = new ArrayList<>(ALL);
@@ -106,7 +106,7 @@ class JudgesTest {
     }
 
     @Test
-    void whatAWatchTellsOtherwiseThanItWasWrittenIsNoticed() {
+    void detectsAlteredAndUnexpectedEvents() {
         written();
         List<Event> changed = new ArrayList<>(ALL);
         changed.set(2, new Event(Kind.MODIFIED, new Version("a", 4, "three")));

@@ -7,14 +7,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** A consistent list has everything that was acknowledged before it was asked for. */
+/** Checks that a consistent list reflects every write that was acknowledged before the list was requested. */
 public final class ListJudge {
     private ListJudge() {}
 
     /**
-     * @param before how things were when the list was asked for
-     * @param after how they were once it had come; the same as {@code before} where nobody wrote meanwhile
-     * @return what is wrong with it, in words; empty for nothing
+     * Checks one list.
+     *
+     * @param before the objects' states when the list was requested
+     * @param after the states when it arrived; equal to {@code before} without concurrent writes
+     * @return a description of each violation
      */
     public static List<String> faults(Map<String, Fate> before, List<Version> listed, Map<String, Fate> after) {
         List<String> faults = new ArrayList<>();
@@ -31,7 +33,7 @@ public final class ListJudge {
             Version version = found.get(name);
             Stage stageAfter = after.getOrDefault(name, fate).stage();
             if (version == null) {
-                // who was deleted meanwhile may be in the list or not
+                // An object that was deleted concurrently may be absent.
                 if (fate.stage() == Stage.WRITTEN && stageAfter == Stage.WRITTEN) {
                     faults.add("missing: " + fate.last());
                 }

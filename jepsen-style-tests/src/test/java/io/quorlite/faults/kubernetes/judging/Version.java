@@ -1,7 +1,7 @@
 package io.quorlite.faults.kubernetes.judging;
 
 /**
- * An object as it was at one revision.
+ * An object's state at one revision.
  *
  * @param revision its resource version, which is the store's revision
  */

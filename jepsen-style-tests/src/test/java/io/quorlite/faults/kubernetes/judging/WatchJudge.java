@@ -9,13 +9,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A watch from before the first write, however often it was resumed, tells each acknowledged version of each object once and in order, and
- * nothing that nobody wrote. To be asked when nobody writes any more, of a watch that has come to the last revision.
+ * Checks that a watch delivered each acknowledged version exactly once and in order, and nothing else, however often it
+ * resumed. The watch must have started before the first write and reached the last revision, and writes must have
+ * stopped.
  */
 public final class WatchJudge {
     private WatchJudge() {}
 
-    /** @return what is wrong with it, in words; empty for nothing */
+    /** Returns a description of each violation. */
     public static List<String> faults(List<Event> events, Writings writings) {
         List<String> faults = new ArrayList<>();
         Map<String, List<Event>> told = new HashMap<>();

@@ -7,27 +7,31 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * What was asked of objects and what was acknowledged, told by who writes them. Each object has one writer, who goes on when the outcome of
- * his last request is known; a deleted object's name is not used again. Thread-safe.
+ * The requested and acknowledged writes of each object, as its writer records them. Each object has one writer, which
+ * continues only after its last request's outcome is known. Names of deleted objects are not reused. Thread-safe.
  */
 public final class Writings {
     private final Map<String, List<Version>> versions = new HashMap<>();
     private final Map<String, Fate> fates = new HashMap<>();
 
-    /** How far the life of an object is. */
+    /** The stage of an object's lifecycle. */
     public enum Stage {
-        /** Its creation was asked for. */
+        /** The object's creation has been requested. */
         BEGUN,
         WRITTEN,
-        /** Its deletion was asked for. */
+        /** The object's deletion has been requested. */
         ENDING,
         DELETED
     }
 
-    /** @param last the last version that was acknowledged; of revision 0 while there is none */
+    /**
+     * The known state of an object.
+     *
+     * @param last the last acknowledged version; has revision 0 if there is none
+     */
     public record Fate(Stage stage, Version last) {}
 
-    /** To be told before the request. */
+    /** Records that an object is about to be created. Call it before sending the request. */
     public synchronized void begins(String name) {
         fates.put(name, new Fate(Stage.BEGUN, new Version(name, 0, "")));
         versions.put(name, new ArrayList<>());
@@ -38,7 +42,7 @@ public final class Writings {
         Objects.requireNonNull(versions.get(version.name())).add(version);
     }
 
-    /** To be told before the request. */
+    /** Records that an object is about to be deleted. Call it before sending the request. */
     public void ends(String name) {
         comesTo(name, Stage.ENDING);
     }
@@ -51,12 +55,12 @@ public final class Writings {
         fates.computeIfPresent(name, (same, fate) -> new Fate(stage, fate.last()));
     }
 
-    /** All that were acknowledged, in their order; none of an object that nobody began. */
+    /** Returns an object's acknowledged versions in order, or an empty list for an unknown object. */
     synchronized List<Version> versionsOf(String name) {
         return List.copyOf(versions.getOrDefault(name, List.of()));
     }
 
-    /** By name, how things are now. */
+    /** Returns the current state of each object, by name. */
     public synchronized Map<String, Fate> now() {
         return Map.copyOf(fates);
     }
@@ -65,7 +69,7 @@ public final class Writings {
         return versions.values().stream().mapToInt(List::size).sum();
     }
 
-    /** The highest that was acknowledged; 0 where nothing was. */
+    /** Returns the highest acknowledged revision, or 0 if there is none. */
     public synchronized long lastRevision() {
         return fates.values().stream()
                 .mapToLong(fate -> fate.last().revision())

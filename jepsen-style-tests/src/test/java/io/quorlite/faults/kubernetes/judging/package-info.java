@@ -1,4 +1,7 @@
-/** Whether what API servers showed of objects agrees with what they had acknowledged. Pure; tested without any API server. */
+/**
+ * Checkers that compare API servers' lists and watch events with the acknowledged writes. They do no I/O, and are
+ * tested without an API server.
+ */
 @NullMarked
 package io.quorlite.faults.kubernetes.judging;
 
