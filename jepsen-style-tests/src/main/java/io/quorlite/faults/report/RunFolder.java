@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- *
  * The output folder of one run:
  *
  * <pre>
@@ -18,7 +17,6 @@ import java.util.List;
  * report.html    the results and a timeline, as a self-contained page
  * logs/          the nodes' logs
  * </pre>
- *
  */
 public record RunFolder(Path path) {
     /** Creates the folder and its {@code logs} subfolder. */
