@@ -2,6 +2,7 @@ package io.quorlite.testkit;
 
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.datastore.HashResult;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.replication.ReplicationStatus;
 import java.io.IOException;
@@ -223,13 +224,14 @@ public class TestCluster implements AutoCloseable {
     /** Waits until all running members report the same hash of their key-value data. */
     public final void awaitEqual() {
         await(
-                "all running members to report the same hash",
-                () -> running().stream()
-                                .map(one -> one.store().hash(0).handle((hash, failure) -> Optional.ofNullable(hash)))
-                                .map(CompletableFuture::join)
-                                .distinct()
-                                .count()
-                        == 1);
+                "all running members to report the same hash", () -> {
+            List<Optional<HashResult>> hashes = running().stream()
+                    .map(one -> one.store().hash(0).handle((hash, failure) -> Optional.ofNullable(hash)))
+                    .map(CompletableFuture::join)
+                    .distinct()
+                    .toList();
+            return hashes.size() == 1 && hashes.get(0).isPresent();
+        });
     }
 
     private void await(String what, BooleanSupplier reached) {
