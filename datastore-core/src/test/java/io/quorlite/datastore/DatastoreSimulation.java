@@ -54,7 +54,9 @@ final class DatastoreSimulation {
             int sqlWrites,
             Set<Kind> tooLarge) {}
 
-    private final Simulation simulation;
+    private static final int RESTORE_PROBES = 5;
+
+private final Simulation simulation;
     private final SimulatedCluster cluster;
     private final SimulatedClients clients;
     private final @Nullable SimulatedSqlClients sqlClients; // null unless members use SQLite
@@ -118,7 +120,7 @@ final class DatastoreSimulation {
         }
         SimulatedRestore restore = backup == null
                 ? null
-                : new SimulatedRestore(simulation, cluster, backup, () -> clients.restored(SimulatedRestore.REVISION));
+                : new SimulatedRestore(simulation, cluster, backup, this::restored);
         if (restore != null) {
             restore.start();
         }
@@ -164,7 +166,12 @@ final class DatastoreSimulation {
         }
     }
 
-    private void fault() {
+    private void restored() {
+clients.restored(SimulatedRestore.REVISION);
+for (int i = 1; i <= RESTORE_PROBES; i++) { simulation.after(i * 100 * Simulation.MILLI, () -> watchAround(SimulatedRestore.REVISION)); }
+}
+
+private void fault() {
         if (healing || !cluster.breaches().isEmpty()) { // stop after a violation: a member may have shut itself down
             return;
         }

@@ -43,6 +43,8 @@ final class SimulatedClients {
     private long lastTwice; // the latest known revision whose transaction wrote a key twice
     private long compacted = 1;
     private boolean stopping;
+/** Clients send only probes until this time, so that watches meet a restored revision before any write follows it. */
+private long quietUntilNanos;
 
     /**
      * Creates the clients.
@@ -79,7 +81,7 @@ final class SimulatedClients {
             return;
         }
         List<SimulatedMember> running = cluster.running();
-        if (running.isEmpty()) {
+        if (running.isEmpty() || (probes.isEmpty() && simulation.nowNanos() < quietUntilNanos)) {
             simulation.after(50 * Simulation.MILLI, this::next);
             return;
         }
@@ -142,7 +144,7 @@ final class SimulatedClients {
     }
 
     /** Notes that a restore was acknowledged, and probes the revision at which the cluster continues. */
-    void restored(long revision) {
+    void restored(long revision) { quietUntilNanos = simulation.nowNanos() + Simulation.SECOND;
         floor = Math.max(floor, revision);
         compacted = Math.max(compacted, revision);
         probeBoundary(revision);

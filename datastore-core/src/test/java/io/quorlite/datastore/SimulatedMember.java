@@ -81,7 +81,9 @@ final class SimulatedMember {
         return store != null;
     }
 
-    boolean isPaused() {
+    boolean isLosingPower() { return dying; }
+
+boolean isPaused() {
         return paused;
     }
 

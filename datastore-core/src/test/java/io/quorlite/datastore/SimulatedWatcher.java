@@ -1,4 +1,5 @@
 package io.quorlite.datastore;
+import org.jspecify.annotations.Nullable;
 
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
@@ -14,6 +15,7 @@ import java.util.List;
 final class SimulatedWatcher implements WatchSink {
     private final Simulation simulation;
     final String member;
+private final SimulatedMember host;
     final WatchStream stream;
     final List<WatchRequest> requests = new ArrayList<>();
     final List<WatchMessage> said = new ArrayList<>();
@@ -21,10 +23,12 @@ final class SimulatedWatcher implements WatchSink {
     private final boolean slow; // reads one message at a time, so it usually lags
     private int room = 5;
     boolean failed;
+/** The error that ended the stream while its member kept running; null if there was none. */
+@Nullable Throwable unexpectedFailure;
 
     SimulatedWatcher(Simulation simulation, SimulatedMember member) {
         this.simulation = simulation;
-        this.member = member.name();
+        this.member = member.name(); this.host = member;
         this.silent = simulation.chance(0.15);
         this.slow = simulation.chance(0.25);
         this.stream = member.store().watch(this);
@@ -92,7 +96,7 @@ final class SimulatedWatcher implements WatchSink {
 
     @Override
     public void fail(Throwable cause) {
-        failed = true;
+        failed = true; unexpectedFailure = host.isLosingPower() ? null : cause;
     }
 
     private static String text(WatchMessage message) {

@@ -92,7 +92,7 @@ final class SimulationVerdict {
         calls.forEach(this::judge);
         ends.forEach(this::judgeEnd);
         WatchRules rules = new WatchRules(events, model.compacted, compactions);
-        for (SimulatedWatcher watcher : watchers) {
+        for (SimulatedWatcher watcher : watchers) { if (watcher.unexpectedFailure != null) { breaches.add("watch at " + watcher.member + " failed: " + watcher.unexpectedFailure); }
             rules.breachesOfStream(watcher.requests, watcher.said, watcher.failed ? 0 : model.current())
                     .forEach(breach -> breaches.add("watch at " + watcher.member + ": " + breach));
         }
