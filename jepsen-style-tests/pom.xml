@@ -13,11 +13,11 @@
   <description>Tests that drive real node processes through crashes, and the evidence behind the choice of engine.</description>
 
   <properties>
-    <maven.deploy.skip>true</maven.deploy.skip> <!-- of use in a clone only -->
-    <!-- most of their time they wait for processes -->
+    <maven.deploy.skip>true</maven.deploy.skip> <!-- useful only in a clone -->
+    <!-- These tests mostly wait for other processes. -->
     <test.forks>3</test.forks>
     <skipTests>false</skipTests>
-    <!-- where the archive of the classes of the build under test goes: not among those of the user who runs the tests -->
+    <!-- Keeps the CDS archive of the build under test out of the user's cache. -->
     <agent.cache>${project.build.directory}/classes-cache</agent.cache>
     <!-- the quick tests start too few nodes for that archive to pay off -->
     <warm-up.skip>true</warm-up.skip>
@@ -25,7 +25,7 @@
 
   <dependencyManagement>
     <dependencies>
-      <!-- atomix asks for versions of 2017 and 2018; it is here for one proof and runs on newer ones -->
+      <!-- Atomix, which one test needs, requires old versions but runs on newer ones. -->
       <dependency><groupId>org.apache.commons</groupId><artifactId>commons-lang3</artifactId><version>3.18.0</version></dependency>
     </dependencies>
   </dependencyManagement>
@@ -39,17 +39,17 @@
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
     <!-- histories are JSON lines -->
     <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId></dependency>
-    <!-- mutants of the server are written into its classes -->
+    <!-- rewrites the server's classes into mutants -->
     <dependency><groupId>net.bytebuddy</groupId><artifactId>byte-buddy</artifactId></dependency>
-    <!-- the command -->
+    <!-- the command line of the harness -->
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>runtime</scope></dependency>
 
-    <!-- built before: its launcher is what the tests start -->
+    <!-- must be built first, because the tests start its launcher -->
     <dependency><groupId>io.quorlite</groupId><artifactId>node-agent</artifactId><scope>test</scope></dependency>
-    <!-- the recorded traffic of a kube-apiserver, and what replays it -->
+    <!-- recorded kube-apiserver traffic and its replay code -->
     <dependency><groupId>io.quorlite</groupId><artifactId>etcd-grpc-shim</artifactId><type>test-jar</type><scope>test</scope></dependency>
-    <!-- the library first named as the engine: test scope, for the proof that it votes twice -->
+    <!-- the Raft library that was rejected; one test proves that it votes twice -->
     <dependency>
       <groupId>io.atomix</groupId><artifactId>atomix-raft</artifactId><version>3.1.12</version><scope>test</scope>
       <exclusions><exclusion><groupId>io.netty</groupId><artifactId>*</artifactId></exclusion></exclusions>
@@ -66,8 +66,8 @@
           <environmentVariables>
             <NODE_AGENT_CACHE>${agent.cache}</NODE_AGENT_CACHE>
             <NODE_AGENT_HEAP>256m</NODE_AGENT_HEAP>
-            <!-- nodes do not live long enough here for C2 to pay off -->
-            <NODE_AGENT_JAVA_OPTIONS>-XX:TieredStopAtLevel=1 ${test.machine.options}</NODE_AGENT_JAVA_OPTIONS>
+            <!-- Nodes are too short-lived here for C2, and with its usual settings C1 takes almost half of their CPU time. -->
+            <NODE_AGENT_JAVA_OPTIONS>-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=3 -XX:C1MaxInlineSize=6 ${test.machine.options}</NODE_AGENT_JAVA_OPTIONS>
           </environmentVariables>
         </configuration>
       </plugin>
@@ -91,7 +91,7 @@
         </executions>
       </plugin>
 
-      <!-- the command's class path: this module's jar and beside it what it needs -->
+      <!-- Copies the harness's run-time dependencies next to its jar. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId><version>3.8.1</version>
         <executions>
@@ -138,7 +138,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- -Pkubernetes: real API servers on clusters, and no other test; docs/kubernetes.md says what it needs -->
+    <!-- -Pkubernetes: only the tests with real API servers; docs/kubernetes.md lists the requirements -->
     <profile>
       <id>kubernetes</id>
       <properties>
@@ -157,7 +157,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- with the archive among what is built, it is there before its test -->
+    <!-- Builds the release archive before the test that needs it. -->
     <profile>
       <id>dist</id>
       <dependencies>
