@@ -8,7 +8,7 @@
   <version>0.3.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Quorlite</name>
-  <description>A Raft-replicated, embedded SQLite datastore for the JVM with an etcd v3 face.</description>
+  <description>A Raft-replicated, embedded SQLite datastore for the JVM with an etcd v3 API.</description>
   <licenses>
     <license><name>Apache-2.0</name><url>https://www.apache.org/licenses/LICENSE-2.0.txt</url><distribution>repo</distribution></license>
   </licenses>
@@ -42,7 +42,7 @@
     <gson.version>2.14.0</gson.version>
 
     <error-prone.version>2.42.0</error-prone.version>  <!-- newer ones need JDK 21 to run -->
-    <!-- what is a warning fails no build, and looking for it takes as long as compiling: -Derror-prone.options= shows them -->
+    <!-- Warnings fail no build and double the compile time; -Derror-prone.options= shows them. -->
     <error-prone.options>-XepDisableAllWarnings</error-prone.options>
     <nullaway.version>0.14.3</nullaway.version>
     <junit.version>6.1.3</junit.version>
@@ -52,7 +52,7 @@
     <hibernate.version>7.4.17.Final</hibernate.version>
     <jetcd.version>0.8.7</jetcd.version>
     <test.heap>1g</test.heap>
-    <!-- tests are done before more compilation would pay -->
+    <!-- Tests finish before C2 would pay off. -->
     <test.jvm>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</test.jvm>
     <!-- JVM options that suit only some machines, for test JVMs and for the nodes that tests start; .ci/common sets them -->
     <test.machine.options/>
@@ -63,9 +63,9 @@
     <test.excluded>full,hunt</test.excluded>
     <!-- Surefire would rerun every failed test; RerunFilter in test-support restricts reruns to real-time tests -->
     <test.reruns>1</test.reruns>
-    <!-- when jars with sources and Javadoc are made of what others embed: a build that installs nothing needs none -->
+    <!-- the phase that builds source and Javadoc jars, which only an installation needs -->
     <sources.phase>install</sources.phase>
-    <!-- one in which the longest tests of a module do not come last, when other JVMs have nothing left to do -->
+    <!-- an order in which a module's longest tests do not run last, while the other JVMs are idle -->
     <test.order>alphabetical</test.order>
     <!-- JVMs for the tests of a module -->
     <test.forks>1</test.forks>
@@ -99,7 +99,7 @@
       <dependency><groupId>net.jqwik</groupId><artifactId>jqwik</artifactId><version>${jqwik.version}</version></dependency>
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><version>${archunit.version}</version></dependency>
       <dependency><groupId>io.etcd</groupId><artifactId>jetcd-core</artifactId><version>${jetcd.version}</version></dependency>
-      <!-- what SQL databases have to work with -->
+      <!-- libraries with which the JDBC driver is tested -->
       <dependency><groupId>com.zaxxer</groupId><artifactId>HikariCP</artifactId><version>7.1.0</version></dependency>
       <dependency><groupId>org.jdbi</groupId><artifactId>jdbi3-core</artifactId><version>3.55.0</version></dependency>
       <dependency><groupId>org.hibernate.orm</groupId><artifactId>hibernate-core</artifactId><version>${hibernate.version}</version></dependency>
@@ -124,7 +124,7 @@
   <build>
     <resources>
       <resource><directory>src/main/resources</directory></resource>
-      <!-- whoever gets a jar gets its licence -->
+      <!-- Every jar contains the licence. -->
       <resource>
         <directory>${maven.multiModuleProjectDirectory}</directory>
         <includes><include>LICENSE</include></includes>
@@ -139,7 +139,7 @@
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-resources-plugin</artifactId><version>3.3.1</version></plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-install-plugin</artifactId><version>3.1.4</version>
-          <!-- what Maven binds to a phase itself comes first in it, which would be before there are sources to install -->
+          <!-- Maven's default execution would run before the source jars exist. -->
           <executions>
             <execution><id>default-install</id><phase>none</phase></execution>
             <execution><id>install</id><phase>install</phase><goals><goal>install</goal></goals></execution>
@@ -190,14 +190,14 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId><version>3.16.0</version>
         <configuration>
-          <!-- in Maven's own JVM, where the compiler's code gets warm; .mvn/jvm.config opens to Error Prone what it needs -->
+          <!-- Compiles in Maven's JVM, where javac stays warm; .mvn/jvm.config opens the packages that Error Prone needs. -->
           <showWarnings>true</showWarnings>
           <parameters>true</parameters>
           <compilerArgs>
             <arg>-XDcompilePolicy=simple</arg>
             <arg>--should-stop=ifError=FLOW</arg>
             <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-            <!-- strings are put together by plain code: what JDK 9 put in its place is linked at each start, which takes time -->
+            <!-- String concatenation with invokedynamic would be linked at every start, which is slow. -->
             <arg>-XDstringConcat=inline</arg>
           </compilerArgs>
         </configuration>
@@ -217,7 +217,7 @@
           <trimStackTrace>false</trimStackTrace>
           <forkCount>${test.forks}</forkCount>
           <reuseForks>true</reuseForks>
-          <!-- the order of directories is another on each machine -->
+          <!-- The default order depends on the file system. -->
           <runOrder>${test.order}</runOrder>
         </configuration>
       </plugin>
@@ -273,7 +273,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- what only tests: it needs the others' tests, which -Dnode.only leaves out -->
+    <!-- Modules that only test. They need the other modules' test jars, which -Dnode.only omits. -->
     <profile>
       <id>tests</id>
       <activation><property><name>!node.only</name></property></activation>
@@ -322,7 +322,7 @@
       </build>
     </profile>
 
-    <!-- -Psources: jars with sources and Javadoc also where nothing is installed -->
+    <!-- -Psources: builds source and Javadoc jars without installing -->
     <profile>
       <id>sources</id>
       <properties><sources.phase>package</sources.phase></properties>
@@ -347,7 +347,7 @@
       </properties>
     </profile>
 
-    <!-- -Pkubernetes: of all tests those with real API servers alone, which jepsen-style-tests has -->
+    <!-- -Pkubernetes: only the tests with real API servers, in jepsen-style-tests -->
     <profile>
       <id>kubernetes</id>
       <properties><skipTests>true</skipTests></properties>
