@@ -57,8 +57,10 @@ record HealthParts(
                 new FullDisks(replication, records, () -> disk.status().isFull());
         DamagedRows damagedRows = new DamagedRows(config.name());
         OwnAlarms own = new OwnAlarms(state, quota, index, disk, fullDisks, damagedRows, failure);
-        Alarms alarms = new Alarms(replication, records, own::types);
-        records.listen(alarms::changed);
+        Alarms alarms = new Alarms(replication, records, own::types, index::tightHeapBytes); records.listen(alarms::changed);
+Runnable limitIndex = () -> index.limitTo(alarms.smallestTightHeap());
+records.listen(limitIndex);
+limitIndex.run();
         return new HealthParts(quota, index, disk, fullDisks, damagedRows, own, alarms);
     }
 

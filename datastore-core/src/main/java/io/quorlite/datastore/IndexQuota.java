@@ -1,4 +1,5 @@
 package io.quorlite.datastore;
+import java.util.OptionalLong;
 
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
@@ -6,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps the key index within its share of the heap, as {@link Quota} keeps the database within its size. Thread-safe. */
+/** Keeps the key index within its share of the heap, as {@link Quota} keeps the database within its size. Every member applies every
+ * write, so the limit follows the smallest heap that any member has reported as tight. Thread-safe. */
 final class IndexQuota {
     static final long TICK_MILLIS = 1_000;
 
@@ -17,11 +19,12 @@ final class IndexQuota {
     private final LongSupplier usedBytes;
     private final Quota quota;
     private final AtomicLong proposedBytes = new AtomicLong();
-    private boolean warned; // used only by the timer
+    private volatile HeapLimits smallestHeap;
+private boolean warned; // used only by the timer
 
     IndexQuota(String name, HeapLimits heap, LongSupplier usedBytes) {
         this.name = name;
-        this.heap = heap;
+        this.heap = heap; this.smallestHeap = heap;
         this.usedBytes = usedBytes;
         this.quota = new Quota(heap.indexBytes());
     }
@@ -30,7 +33,16 @@ final class IndexQuota {
         return heap;
     }
 
-    IndexMemory status() {
+    /** Returns this member's heap size if its key index is near the limit, and 0 otherwise. */
+long tightHeapBytes() { return status().isNearLimit() ? heap.heapBytes() : 0; }
+
+/** Applies the limit of another member's heap, if that heap is smaller than this member's. */
+void limitTo(OptionalLong otherHeapBytes) {
+smallestHeap = new HeapLimits(Math.min(heap.heapBytes(), otherHeapBytes.orElse(Long.MAX_VALUE)));
+quota.set(smallestHeap.indexBytes());
+}
+
+IndexMemory status() {
         return new IndexMemory(usedBytes.getAsLong(), heap.heapBytes());
     }
 
@@ -45,7 +57,7 @@ final class IndexQuota {
             return null;
         }
         long used = usedBytes.getAsLong();
-        if (fullyCompacted && used + proposedBytes.get() + growth < heap.loadableIndexBytes()) {
+        if (fullyCompacted && used + proposedBytes.get() + growth < smallestHeap.loadableIndexBytes()) {
             return null;
         }
         if (!quota.takes(used, growth)) {
@@ -82,8 +94,7 @@ final class IndexQuota {
 
     private String advice(long used) {
         return "the key index uses " + used + " bytes of the heap, and writes that grow it are rejected at "
-                + quota.bytes()
-                + " bytes; delete keys, compact, write one key and compact again, or restart each member"
+                + quota.bytes() + " bytes" + (smallestHeap.equals(heap) ? "" : ", the limit of another member with a smaller heap") + "; delete keys, compact, write one key and compact again, or restart each member"
                 + " with a heap of " + HeapLimits.heapFor(used) + " or more";
     }
 }

@@ -1,4 +1,6 @@
 package io.quorlite.members;
+import java.util.function.LongSupplier;
+import java.util.OptionalLong;
 
 import io.quorlite.members.Alarm.Type;
 import io.quorlite.mvcc.Bytes;
@@ -38,16 +40,22 @@ public final class Alarms implements MemberBelongings {
     /** The prefix of the log index in the record of an alarm that the hash check raised. */
     private static final String DIFFERS = "differs-at-";
 
-    private final Replication replication;
+    /** The prefix of the heap size that a member publishes with its detected alarms. Earlier releases ignore the word. */
+private static final String HEAP = "heap-";
+
+private final Replication replication;
     private final ClusterRecords records;
     private final Supplier<Set<Type>> found;
-    private final AtomicBoolean telling = new AtomicBoolean();
+    private final LongSupplier tightHeapBytes;
+private final AtomicBoolean telling = new AtomicBoolean();
     private volatile Set<Type> raised = Set.of();
 
     /**
-     * @param found supplies the alarms that this member currently detects about itself
-     */
-    public Alarms(Replication replication, ClusterRecords records, Supplier<Set<Type>> found) {
+ * @param found supplies the alarms that this member currently detects about itself
+ * @param tightHeapBytes supplies this member's heap size while its key index is near the limit, and 0 otherwise
+ */
+public Alarms(Replication replication, ClusterRecords records, Supplier<Set<Type>> found, LongSupplier tightHeapBytes) {
+this.tightHeapBytes = tightHeapBytes;
         this.replication = replication;
         this.records = records;
         this.found = found;
@@ -76,7 +84,12 @@ public final class Alarms implements MemberBelongings {
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    private Stream<Alarm> raised() {
+    /** Returns the smallest heap, in bytes, of the members that report a key index near its limit, or nothing if no member does. */
+public OptionalLong smallestTightHeap() {
+return records.list(FOUND).stream().flatMap(known -> words(known).stream()).filter(word -> word.startsWith(HEAP)).mapToLong(word -> Long.parseLong(word.substring(HEAP.length()))).min();
+}
+
+private Stream<Alarm> raised() {
         return records.list(RAISED).stream()
                 .flatMap(known -> types(known).stream().map(type -> new Alarm(memberOf(known), type)));
     }
@@ -153,10 +166,10 @@ public final class Alarms implements MemberBelongings {
     /** Publishes this member's detected alarms if they have changed. Call it periodically. */
     public void tick() {
         String name = FOUND + MemberRecords.hex(replication.status().memberId());
-        Set<Type> told = records.get(name).map(Alarms::types).orElse(Set.of());
-        Set<Type> now = replication.members().size() > 1 ? found.get() : Set.of();
-        if (!now.equals(told) && telling.compareAndSet(false, true)) {
-            Change change = new Change(name, now.isEmpty() ? null : Bytes.utf8(text(now)));
+        List<String> published = records.get(name).map(Alarms::words).orElse(List.of());
+List<String> now = replication.members().size() > 1 ? ownWords() : List.of();
+if (!now.equals(published) && telling.compareAndSet(false, true)) {
+Change change = new Change(name, now.isEmpty() ? null : Bytes.utf8(String.join(" ", now)));
             var unused = records.commit(new SystemTxn(List.of(), List.of(change)))
                     .whenComplete((done, failure) -> telling.set(false)); // the next tick retries after a failure
         }
@@ -181,9 +194,10 @@ public final class Alarms implements MemberBelongings {
         return Long.parseUnsignedLong(known.name().substring(known.name().lastIndexOf('/') + 1), 16);
     }
 
-    private static String text(Set<Type> types) {
-        return types.stream().sorted().map(Type::name).collect(Collectors.joining(" "));
-    }
+    private List<String> ownWords() {
+long heapBytes = tightHeapBytes.getAsLong();
+return Stream.concat(found.get().stream().sorted().map(Type::name), heapBytes > 0 ? Stream.of(HEAP + heapBytes) : Stream.empty()).toList();
+}
 
     /** Parses the alarm types in a record, ignoring unknown types from later versions. */
     private static Set<Type> types(SystemRecord known) {
