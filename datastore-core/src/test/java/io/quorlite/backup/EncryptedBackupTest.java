@@ -103,7 +103,7 @@ class EncryptedBackupTest {
         byte[] whole = Files.readAllBytes(encrypted);
         Path cut = Files.write(folder.resolve("cut"), Arrays.copyOf(whole, whole.length - 1));
 
-        assertThatThrownBy(() -> BackupFile.read(cut)).hasMessageContaining("it is cut off");
+        assertThatThrownBy(() -> BackupFile.read(cut)).hasMessageContaining("the file is truncated");
     }
 
     @Test

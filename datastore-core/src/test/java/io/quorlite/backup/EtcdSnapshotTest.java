@@ -109,7 +109,7 @@ class EtcdSnapshotTest {
 
         assertThatThrownBy(() -> EtcdSnapshot.toBackup(snapshot, backup))
                 .isInstanceOf(DamagedBackupException.class)
-                .hasMessageContaining("before its revision 7.0 is missing");
+                .hasMessageContaining("has a gap before revision 7.0");
 
         assertThat(temp).isDirectoryNotContaining(file -> !file.equals(snapshot));
     }
@@ -120,13 +120,14 @@ class EtcdSnapshotTest {
         byte[] whole = Files.readAllBytes(snapshot);
 
         Files.write(snapshot, Arrays.copyOf(whole, whole.length - 1));
-        assertThatThrownBy(() -> EtcdSnapshot.toBackup(snapshot, backup)).hasMessageContaining("cut off");
+        assertThatThrownBy(() -> EtcdSnapshot.toBackup(snapshot, backup)).hasMessageContaining("it is truncated");
         Files.write(snapshot, Arrays.copyOf(whole, whole.length - EtcdHash.LENGTH));
         assertThatThrownBy(() -> EtcdSnapshot.toBackup(snapshot, backup)).hasMessageContaining("etcdctl snapshot save");
         byte[] changed = whole.clone();
         changed[whole.length / 2] ^= 1;
         Files.write(snapshot, changed);
-        assertThatThrownBy(() -> EtcdSnapshot.toBackup(snapshot, backup)).hasMessageContaining("was changed");
+        assertThatThrownBy(() -> EtcdSnapshot.toBackup(snapshot, backup))
+                .hasMessageContaining("is corrupt or truncated");
         Files.writeString(snapshot, "x".repeat(512 + EtcdHash.LENGTH));
         assertThatThrownBy(() -> EtcdSnapshot.toBackup(snapshot, backup)).isInstanceOf(DamagedBackupException.class);
     }

@@ -43,7 +43,8 @@ class RestoreRevisionTest {
         RestoreRevision revision = new RestoreRevision(CREATED, 1_000);
 
         assertThat(revision.ofNewCluster(7, CREATED, 1_006)).isEqualTo(1_007);
-        assertThatThrownBy(() -> revision.ofNewCluster(7, CREATED, 1_007)).hasMessageContaining("must be from 1001");
+        assertThatThrownBy(() -> revision.ofNewCluster(7, CREATED, 1_007))
+                .hasMessageContaining("must be at least 1001");
         assertThatThrownBy(() -> new RestoreRevision(CREATED, Long.MAX_VALUE).ofNewCluster(7, CREATED, 0))
                 .hasMessageContaining("out of range");
     }

@@ -93,7 +93,7 @@ class CommandCodecTest {
 
         assertThatThrownBy(() -> CommandCodec.decode(entry))
                 .isInstanceOf(MalformedCommandException.class)
-                .hasMessage("entry in format version 9, this build reads version 1");
+                .hasMessage("the log entry has format version 9, but this build reads only version 1");
     }
 
     @Test
@@ -102,7 +102,7 @@ class CommandCodecTest {
 
         assertThatThrownBy(() -> CommandCodec.decode(Arrays.copyOf(entry, entry.length + 1)))
                 .isInstanceOf(MalformedCommandException.class)
-                .hasMessageContaining("1 bytes too many");
+                .hasMessageContaining("1 trailing bytes");
     }
 
     @Test
@@ -111,7 +111,7 @@ class CommandCodecTest {
 
         assertThatThrownBy(() -> CommandCodec.decode(entry))
                 .isInstanceOf(MalformedCommandException.class)
-                .hasMessageContaining("batch of 2147483647 proposals");
+                .hasMessageContaining("invalid proposal count 2147483647");
     }
 
     @Test
@@ -138,12 +138,12 @@ class CommandCodecTest {
         blank[name] = ' ';
         assertThatThrownBy(() -> CommandCodec.decode(blank))
                 .isInstanceOf(MalformedCommandException.class)
-                .hasMessageContaining("not a record's name: ' ame'");
+                .hasMessageContaining("invalid system record name ' ame'");
         byte[] ofLaterFormat = entry.clone();
         ofLaterFormat[name - 4] = 2;
         assertThatThrownBy(() -> CommandCodec.decode(ofLaterFormat))
                 .isInstanceOf(MalformedCommandException.class)
-                .hasMessageContaining("system write of format 2, this build reads format 1");
+                .hasMessageContaining("system record write has format 2, but this build reads only format 1");
     }
 
     @Test
@@ -177,7 +177,7 @@ class CommandCodecTest {
 
         assertThatThrownBy(() -> CommandCodec.decode(named))
                 .isInstanceOf(MalformedCommandException.class)
-                .hasMessageContaining("what no client asks for");
+                .hasMessageContaining("is not a client command");
     }
 
     private static byte[] encode(List<Proposal> proposals) {

@@ -155,7 +155,7 @@ class BackupTest {
 
         assertThatThrownBy(() -> BackupFile.read(file))
                 .isInstanceOf(DamagedBackupException.class)
-                .hasMessageContaining("cut off");
+                .hasMessageContaining("the file is truncated");
     }
 
     @Test

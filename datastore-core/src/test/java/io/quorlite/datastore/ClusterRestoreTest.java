@@ -140,7 +140,7 @@ class ClusterRestoreTest {
 
         assertThatThrownBy(() -> asked.restoreCluster(file, false, bytes -> {}))
                 .isInstanceOf(DatastoreException.class)
-                .hasMessageContaining("n" + away + " does not answer")
+                .hasMessageContaining("no response from n" + away + ", which may be down")
                 .hasMessageContaining("nothing was changed");
         assertThat(keys(asked)).hasSize(2);
         asked.restoreCluster(file, true, bytes -> {});
@@ -221,7 +221,7 @@ class ClusterRestoreTest {
         assertThat(plan.silent()).isEmpty();
         assertThat(plan.obstacles()).isEmpty();
         assertThatThrownBy(() -> asked.restoreCluster(other, false, bytes -> {}))
-                .hasMessageContaining("the backup is one of another cluster; nothing was changed");
+                .hasMessageContaining("the backup is from another cluster; nothing was changed");
         assertThat(keys(asked)).extracting(KeyValue::key).containsExactly(Bytes.utf8("ours"));
 
         assertThat(asked.restoreCluster(other, true, bytes -> {})).isGreaterThanOrEqualTo(plan.revision());
@@ -272,7 +272,7 @@ class ClusterRestoreTest {
         content[content.length / 2] ^= 1;
         Files.write(file, content);
         assertThatThrownBy(() -> asked.restoreCluster(file, false, bytes -> {}))
-                .hasMessageContaining("its content was changed");
+                .hasMessageContaining("checksum mismatch");
 
         assertThat(get(asked.checkLinearizable())).isEqualTo(revision);
     }
@@ -295,7 +295,7 @@ class ClusterRestoreTest {
         await("version 0.1", () -> !asked.version().isAtLeast(0, 2));
 
         assertThatThrownBy(() -> asked.restoreCluster(file, true, bytes -> {}))
-                .hasMessageContaining("n" + away + " does not respond and may run version 0.1");
+                .hasMessageContaining("no response from n" + away + ", which may still run version 0.1");
         assertThat(keys(asked)).hasSize(2);
     }
 }

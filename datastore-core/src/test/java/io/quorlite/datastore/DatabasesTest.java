@@ -95,7 +95,7 @@ class DatabasesTest {
             get(store.system().commit(SystemTxn.put(DatabaseRecord.LAST_ID, DatabaseRecord.encodeId(1_000))));
             assertThatThrownBy(() -> get(store.databases().create("one-more")))
                     .cause()
-                    .hasMessage("there are 1000 SQL databases, the most there can be; drop one first");
+                    .hasMessage("the limit of 1000 SQL databases is reached; drop one first");
             run(store, "tenant-7", "CREATE TABLE t(a)");
             assertThat(get(store.databases().drop("tenant-1"))).isTrue();
             get(store.databases().create("one-more"));
@@ -117,7 +117,7 @@ class DatabasesTest {
             }
             assertThatThrownBy(() -> databases.export("app", temp.resolve("whole.db")))
                     .isInstanceOf(DatastoreException.class)
-                    .hasMessageContaining("cannot tell whether it has the newest writes");
+                    .hasMessageContaining("cannot confirm that it has the newest writes");
             assertThat(temp.resolve("whole.db")).doesNotExist();
             databases.export("app", temp.resolve("stale.db"), Export.STALE);
             assertThat(temp.resolve("stale.db")).isNotEmptyFile();
@@ -177,7 +177,7 @@ class DatabasesTest {
             Alarm corrupt = new Alarm(0, Alarm.Type.CORRUPT);
             get(store.alarms().raise(corrupt));
             for (String change : List.of("INSERT INTO t VALUES (2)", "DELETE FROM t")) {
-                assertThatThrownBy(() -> run(store, "app", change)).hasMessageContaining("the alarm CORRUPT is raised");
+                assertThatThrownBy(() -> run(store, "app", change)).hasMessageContaining("the CORRUPT alarm is raised");
             }
             assertThat(value(store, "app", "SELECT sum(a) FROM t")).isEqualTo(1L);
             get(store.alarms().clear(corrupt));

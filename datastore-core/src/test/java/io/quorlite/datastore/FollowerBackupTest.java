@@ -55,7 +55,7 @@ class FollowerBackupTest {
 
         assertThatThrownBy(() -> newcomer.backup(temp.resolve("backup")))
                 .isInstanceOf(DatastoreException.class)
-                .hasMessageContaining("has no data yet");
+                .hasMessageContaining("has not received the cluster's data yet");
 
         assertThat(temp.resolve("backup")).doesNotExist();
     }

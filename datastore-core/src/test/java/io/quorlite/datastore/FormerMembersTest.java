@@ -145,7 +145,7 @@ class FormerMembersTest {
                     .as(action.name())
                     .hasValueSatisfying(text -> assertThat(text)
                             .startsWith("Refused: ")
-                            .contains(" n3 would leave 1 of 2 needed voters alive. Bring n2 back"));
+                            .contains(" n3 would leave 1 of the 2 healthy voters needed for a quorum. Bring n2 back"));
         }
     }
 }

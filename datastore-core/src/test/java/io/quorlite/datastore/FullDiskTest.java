@@ -137,7 +137,8 @@ class FullDiskTest {
         } catch (ExecutionException e) {
             assertThat(e.getCause())
                     .isInstanceOf(DiskFullException.class)
-                    .hasMessageContaining("no room is left on the disk of " + temp);
+                    .hasMessageContaining("the disk of " + temp)
+                    .hasMessageContaining(" is full. ");
         }
         assertThat(Files.size(reserve)).isZero();
     }
@@ -165,7 +166,7 @@ class FullDiskTest {
 
         assertThatThrownBy(() -> store.restoreCluster(snapshot, true, bytes -> {}))
                 .isInstanceOf(DatastoreException.class)
-                .hasMessageContaining("and a restore takes");
+                .hasMessageContaining("too little for a restore");
 
         volume.free = 50L << 30;
         assertThatThrownBy(() -> store.restoreCluster(snapshot, true, bytes -> {}))

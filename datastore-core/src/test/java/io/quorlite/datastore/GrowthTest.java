@@ -231,9 +231,9 @@ class GrowthTest {
             cluster.addLearner("n2", 2);
             PeerAddress free = cluster.address("free");
 
-            assertRefused(members, new Member(3, "n2", free, true), "name n2");
+            assertRefused(members, new Member(3, "n2", free, true), "a member named n2 already exists");
             assertRefused(members, new Member(3, "n3", cluster.address("n2"), true), "has the address");
-            assertRefused(members, new Member(2, "other", free, true), "in the group already");
+            assertRefused(members, new Member(2, "other", free, true), "is already in the cluster");
             assertRefused(members, new Member(3, "n3", free, true), "n3 cannot be reached at " + free);
             assertThat(members.all()).hasSize(2);
             get(members.addLearner(
@@ -264,7 +264,7 @@ class GrowthTest {
 
             cluster.stop("n2");
             await("silence", () -> progress(first, 2).silentMillis() > 700);
-            assertThatThrownBy(() -> get(first.membership().promote(2))).hasMessageContaining("does not answer");
+            assertThatThrownBy(() -> get(first.membership().promote(2))).hasMessageContaining("is not responding");
             assertThat(first.members()).extracting(Member::name).containsExactlyInAnyOrder("n1", "n2");
         }
     }

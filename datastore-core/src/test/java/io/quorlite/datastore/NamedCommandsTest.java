@@ -55,7 +55,7 @@ class NamedCommandsTest {
                 .failsWithin(0, TimeUnit.SECONDS)
                 .withThrowableThat()
                 .withCauseInstanceOf(AuthException.class)
-                .withMessageContaining("nobody has to say who they are");
+                .withMessageContaining("authentication is not enabled");
         assertThat(replication.sent).isEmpty();
     }
 }

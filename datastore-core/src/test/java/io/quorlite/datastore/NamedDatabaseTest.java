@@ -63,10 +63,10 @@ class NamedDatabaseTest {
                 assertThat(value(first, "SELECT a FROM t")).isEqualTo("1");
                 assertThat(value(second, "SELECT a FROM t")).isEqualTo("2");
             }
-            assertThatThrownBy(() -> connect("one/no app").close()).hasMessageContaining("is no name for a database");
+            assertThatThrownBy(() -> connect("one/no app").close()).hasMessageContaining("invalid database name");
             assertThatThrownBy(() -> connect("one/app?create=maybe").close()).hasMessageContaining("true or false");
             assertThatThrownBy(() -> connect("three/app").close())
-                    .hasMessage("no node \"three\" runs in this process; there is one, two");
+                    .hasMessage("no node named \"three\" is running in this process; running nodes: one, two");
         }
         assertThat(state(() -> connect("one/app").close())).isEqualTo("08001");
     }
@@ -106,7 +106,7 @@ class NamedDatabaseTest {
                         .name("one")
                         .build())) {
             assertThatThrownBy(() -> connect("one/app").close())
-                    .hasMessageStartingWith("2 nodes in this process are called \"one\"");
+                    .hasMessageStartingWith("2 nodes in this process are named \"one\"");
             other.close();
             try (Connection connection = connect("one/app")) {
                 assertThat(connection.isValid(0)).isTrue();

@@ -30,7 +30,7 @@ class PrintedStatusTest {
                 .contains("is FOLLOWER of 00000000000000a1 in", "compacted up to 3", "alarms [NOSPACE]");
         assertThat(alone.toString()).contains("is CANDIDATE without a leader in");
         assertThat(new MemberProgress(0xb2, 6, Long.MAX_VALUE, true))
-                .hasToString("member 00000000000000b2 has 6, never heard, is sent the database");
+                .hasToString("member 00000000000000b2: match index 6, no response in this term, receiving a snapshot");
     }
 
     @Test

@@ -201,7 +201,7 @@ class QuorumLossTest {
             assertThatThrownBy(() -> QuorumLoss.forceNewGroup(cluster.directory("n1"), NEW_CLUSTER))
                     .hasMessageContaining("in use by process");
             assertThatThrownBy(() -> QuorumLoss.inspect(temp.resolve("nothing")))
-                    .hasMessageContaining("no member's data");
+                    .hasMessageContaining("contains no member data");
         }
     }
 

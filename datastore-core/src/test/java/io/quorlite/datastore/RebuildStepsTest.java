@@ -71,7 +71,7 @@ class RebuildStepsTest {
         try (Datastore store = open("d", log)) {
             assertThatThrownBy(() -> replica(log).install(copy))
                     .isInstanceOf(IOException.class)
-                    .hasMessageContaining("was sent is damaged");
+                    .hasMessageContaining("received is corrupt");
 
             replica(log).fatal(DAMAGE);
 
@@ -87,7 +87,7 @@ class RebuildStepsTest {
 
             assertThatThrownBy(() -> store.node().replica().copyTo(temp.resolve("copy.db")))
                     .isInstanceOf(IOException.class)
-                    .hasMessageContaining("applied different things");
+                    .hasMessageContaining("the members' data has diverged");
         }
     }
 

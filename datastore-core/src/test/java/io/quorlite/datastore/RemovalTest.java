@@ -92,7 +92,7 @@ class RemovalTest {
                     .hasMessageContaining("no member");
             assertThatThrownBy(() -> cluster.change(
                             members -> members.addLearner(new Member(2, "n2", cluster.address("n2"), true))))
-                    .hasMessageContaining("never comes back");
+                    .hasMessageContaining("its ID cannot be reused");
         }
     }
 
@@ -101,7 +101,8 @@ class RemovalTest {
         try (GrowingCluster cluster = three()) {
             Datastore leader = cluster.leader();
             long id = GrowingCluster.id(leader);
-            assertThatThrownBy(() -> get(leader.membership().remove(id))).hasMessageContaining("hand leadership over");
+            assertThatThrownBy(() -> get(leader.membership().remove(id)))
+                    .hasMessageContaining("transfer leadership first");
 
             get(leader.transferLeadership(0));
             GrowingCluster.retried(() -> {
@@ -123,7 +124,7 @@ class RemovalTest {
             silent(cluster, others.get(0));
 
             assertThatThrownBy(() -> get(leader.membership().remove(others.get(1))))
-                    .hasMessageContaining("too few of 2 voters would answer")
+                    .hasMessageContaining("too few of the 2 voters would be reachable")
                     .hasMessageContaining(dead);
             assertThatThrownBy(() -> get(leader.membership().demote(others.get(1))))
                     .hasMessageContaining("too few");
@@ -142,7 +143,7 @@ class RemovalTest {
             cluster.stop(name(leader, others.get(0)));
 
             assertThatThrownBy(() -> get(leader.membership().remove(others.get(1))))
-                    .hasMessageContaining("too few of 2 voters would answer");
+                    .hasMessageContaining("too few of the 2 voters would be reachable");
 
             put(leader, "b", "2");
         }
@@ -171,7 +172,7 @@ class RemovalTest {
             assertThat(put(last, "alone", "1")).isEqualTo(7);
             assertThat(GrowingCluster.voters(last)).containsExactly("n1");
             assertThatThrownBy(() -> get(last.membership().remove(GrowingCluster.id(last))))
-                    .hasMessageContaining("hand leadership over");
+                    .hasMessageContaining("transfer leadership first");
             cluster.stop("n1");
             assertThat(get(cluster.start("n1").checkLinearizable())).isEqualTo(7);
             cluster.leader();

@@ -41,7 +41,7 @@ class RestoreProposalsTest {
                 .isInstanceOfSatisfying(
                         DatastoreException.class,
                         refused -> assertThat(refused.kind()).isEqualTo(Kind.OUTCOME_UNKNOWN))
-                .hasMessageContaining("if the cluster's revision is 2000000000 or above");
+                .hasMessageContaining("once the cluster's revision is 2000000000 or above");
         assertThat(minutes).isGreaterThan(10);
     }
 

@@ -137,7 +137,7 @@ class RestoreTest {
 
         assertThatThrownBy(() -> Datastore.restore(file, occupied))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("there is data in");
+                .hasMessageContaining("already contains data");
         Files.write(file, new byte[] {1}, StandardOpenOption.APPEND);
         assertThatThrownBy(() -> Datastore.restore(file, empty)).isInstanceOf(DamagedBackupException.class);
 

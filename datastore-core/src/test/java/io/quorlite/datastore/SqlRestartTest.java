@@ -156,7 +156,7 @@ class SqlRestartTest {
                     () -> Objects.requireNonNull(store.databases().database("app"))
                             .needsCopy());
             assertThatThrownBy(() -> store.databases().export("app", file))
-                    .hasMessageContaining("has lost a part of the SQL database");
+                    .hasMessageContaining("replica of the SQL database is incomplete");
             store.databases().export("app", file, Export.STALE);
         }
         try (var connection = DriverManager.getConnection("jdbc:sqlite:" + file);

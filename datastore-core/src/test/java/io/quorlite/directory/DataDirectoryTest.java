@@ -80,7 +80,8 @@ class DataDirectoryTest {
 
         assertThatThrownBy(() -> openAndClose(temp, three("n2")))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("belongs to another member name: it has n1, the configuration says n2");
+                .hasMessageContaining(
+                        "belongs to another member name: the stored value is n1, but the configured value is n2");
         assertThatThrownBy(() -> openAndClose(temp, settings("n1", "x", THREE)))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("another cluster token");
@@ -148,7 +149,7 @@ class DataDirectoryTest {
                 .withMessageContaining("same peer address");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> openAndClose(temp, settings("with blank", "token", List.of())))
-                .withMessageContaining("blanks");
+                .withMessageContaining("whitespace");
     }
 
     private static MemberIdentity openAndClose(Path directory, MemberSettings settings) throws IOException {

@@ -157,7 +157,8 @@ class StagedBackupTest {
         Path file = Files.copy(directory.resolve("member"), directory.resolve("behind"));
         byte[] before = Files.readAllBytes(file);
 
-        assertThatThrownBy(() -> StagedBackup.load(file, staging)).hasMessageContaining("not up to date");
+        assertThatThrownBy(() -> StagedBackup.load(file, staging))
+                .hasMessageContaining("lacks the latest transactions");
 
         assertThat(file).hasBinaryContent(before);
         assertThat(FormerDatabases.of(file)).isEmpty();

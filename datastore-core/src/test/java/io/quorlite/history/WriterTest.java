@@ -30,7 +30,7 @@ class WriterTest {
 
             assertThatThrownBy(writer::begin)
                     .isInstanceOf(StorageException.class)
-                    .hasMessage("committing a transaction")
+                    .hasMessage("error while committing a transaction")
                     .hasStackTraceContaining("FOREIGN KEY");
         } finally {
             database.abandon();

@@ -172,7 +172,7 @@ class VersionKeeperTest {
         CompletableFuture<Void> early = keeper(2).raise(PATIENCE);
         pass(PATIENCE.plusSeconds(1));
 
-        assertThatThrownBy(early::join).hasMessageContaining("n3 does not say that it runs version " + Release.THIS);
+        assertThatThrownBy(early::join).hasMessageContaining("n3 has not confirmed running version " + Release.THIS);
         assertThat(version.current()).isEqualTo(Release.FIRST);
 
         start(3);
@@ -238,10 +238,11 @@ class VersionKeeperTest {
         assertThat(Release.FIRST.obstacle(Release.FIRST)).isNull();
         assertThat(Release.THIS.obstacle(previous)).isNull();
         assertThat(Release.THIS.obstacle(Release.FIRST))
-                .isEqualTo("version 0.3 does not work with a cluster of version 0.1: no minor version can be left out;"
-                        + " install version 0.2, and upgrade with that first");
+                .isEqualTo(
+                        "version 0.3 does not work with a cluster of version 0.1: an upgrade cannot skip a minor version;"
+                                + " upgrade to version 0.2 first");
         assertThat(Release.THIS.obstacle(next))
-                .isEqualTo("version 0.3 does not understand the data of a cluster of version 0.4; install version 0.4");
+                .isEqualTo("version 0.3 cannot read the data of a cluster of version 0.4; install version 0.4");
 
         records.commit(SystemTxn.put("version/cluster", Bytes.utf8("0.4"))).join();
         assertThatThrownBy(() -> new ClusterVersion(records, Release.FIRST).require())

@@ -74,7 +74,7 @@ class LostTailTest {
                 RaftReplication member = new RaftReplication(config(self, List.of(self)))) {
             assertThatThrownBy(() -> member.start(replica))
                     .isInstanceOf(CorruptLogException.class)
-                    .hasMessageContaining("the log ends at 90")
+                    .hasMessageContaining("the Raft log ends at index 90")
                     .hasMessageContaining("recover force-single");
         }
     }

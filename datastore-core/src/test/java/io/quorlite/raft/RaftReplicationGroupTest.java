@@ -363,7 +363,7 @@ class RaftReplicationGroupTest {
             assertThatThrownBy(() -> trio.raft(leader)
                             .changeMember(new MemberChange.AddLearner(newcomer))
                             .get(60, TimeUnit.SECONDS))
-                    .hasMessageContaining("an id never comes back");
+                    .hasMessageContaining("its ID cannot be reused");
         }
     }
 

@@ -17,11 +17,13 @@ class QuorumGuardTest {
     @Test
     void namesTheVoterToBringBack() {
         assertThat(refusal(REMOVE, 2, "1 voter leader", "2 voter", "3 voter offline"))
-                .contains("Refused: removing n2 would leave 1 of 2 needed voters alive. Bring n3 back,"
-                        + " or add a node first. To override: --force (may lose quorum).");
+                .contains(
+                        "Refused: removing n2 would leave 1 of the 2 healthy voters needed for a quorum. Bring n3 back online,"
+                                + " or add a node first. To override: --force (may lose quorum).");
         assertThat(refusal(STOP, 1, "1 voter leader", "2 voter", "3 voter lagging"))
-                .contains("Refused: stopping n1 would leave 1 of 2 needed voters alive. Wait for n3 to catch up,"
-                        + " or add a node first. To override: --force (may lose quorum).");
+                .contains(
+                        "Refused: stopping n1 would leave 1 of the 2 healthy voters needed for a quorum. Wait for n3 to catch up,"
+                                + " or add a node first. To override: --force (may lose quorum).");
     }
 
     @Test
@@ -38,12 +40,14 @@ class QuorumGuardTest {
     @Test
     void shutOutVoterStillCountsTowardQuorumSize() {
         assertThat(refusal(SHUT_OUT, 3, "1 voter leader", "2 voter offline", "3 voter"))
-                .contains("Refused: shutting out n3 would leave 1 of 2 needed voters alive. Bring n2 back,"
-                        + " or add a node first. To override: --force (may lose quorum).");
+                .contains(
+                        "Refused: revoking the certificates of n3 would leave 1 of the 2 healthy voters needed for a quorum. Bring n2 back online,"
+                                + " or add a node first. To override: --force (may lose quorum).");
         assertThat(refusal(SHUT_OUT, 2, "1 voter leader", "2 voter"))
                 .contains(
-                        "Refused: shutting out n2 would leave 1 of 2 needed voters alive. Remove it instead, which shuts"
-                                + " it out, too: node-agent remove-node n2. To override: --force (may lose quorum).");
+                        "Refused: revoking the certificates of n2 would leave 1 of the 2 healthy voters needed for a quorum."
+                                + " Remove the node instead, which also rejects its connections:"
+                                + " node-agent remove-node n2. To override: --force (may lose quorum).");
         assertThat(refusal(SHUT_OUT, 3, "1 voter leader", "2 voter", "3 voter")).isEmpty();
         assertThat(refusal(SHUT_OUT, 3, "1 voter leader", "2 voter", "3 voter offline"))
                 .isEmpty();
@@ -54,8 +58,9 @@ class QuorumGuardTest {
     @Test
     void refusesToStopOneOfTwoVoters() {
         assertThat(refusal(STOP, 2, "1 voter leader", "2 voter"))
-                .hasValueSatisfying(text ->
-                        assertThat(text).startsWith("Refused: stopping n2 would leave 1 of 2 needed voters alive. "));
+                .hasValueSatisfying(text -> assertThat(text)
+                        .startsWith(
+                                "Refused: stopping n2 would leave 1 of the 2 healthy voters needed for a quorum. "));
     }
 
     @Test
@@ -69,7 +74,8 @@ class QuorumGuardTest {
     @Test
     void refusesMembershipChangeWithoutQuorum() {
         assertThat(refusal(REMOVE, 2, "1 voter leader", "2 voter offline", "3 spare"))
-                .contains("Refused: 1 of 2 needed voters are alive, so that no change of members can be decided."
-                        + " Bring n2 back, or see: node-agent recover force-single");
+                .contains("Refused: the cluster has 1 of the 2 healthy voters needed for a quorum,"
+                        + " so no membership change can be committed."
+                        + " Bring n2 back online, or see: node-agent recover force-single");
     }
 }

@@ -90,7 +90,8 @@ class ApplyQueueTest {
                 throw failure;
             });
             thread.add(2, 1, () -> done.add(2));
-            assertThatThrownBy(() -> thread.await(2, NANOS_MAX)).hasMessage("this member does not serve the database");
+            assertThatThrownBy(() -> thread.await(2, NANOS_MAX))
+                    .hasMessage("the database is currently unavailable on this member");
         }
         assertThat(fatal.get()).isSameAs(failure);
         assertThat(done).isEmpty();

@@ -152,7 +152,7 @@ class SqlDatabaseTest {
             String all = "SELECT group_concat(a || b) FROM t";
             assertThat(SqlSessionTest.run(reading, all)).isEqualTo(SqlSessionTest.run(session, all));
             assertThatThrownBy(() -> SqlSessionTest.run(reading, "DELETE FROM t"))
-                    .hasMessage("the leader changed; repeat the transaction");
+                    .hasMessage("the leader changed; retry the transaction");
         }
     }
 
@@ -198,7 +198,8 @@ class SqlDatabaseTest {
         try (SqlDatabase other = open("other.db", (round, term, lost) -> lost.run())) {
             apply(other, 2);
             apply(other, 3);
-            assertThatThrownBy(() -> other.awaitApplied(3)).hasMessage("this member does not serve the database");
+            assertThatThrownBy(() -> other.awaitApplied(3))
+                    .hasMessage("the database is currently unavailable on this member");
             assertThat(other.needsCopy()).isTrue();
         }
     }
@@ -208,7 +209,8 @@ class SqlDatabaseTest {
     void corruptDatabaseRejectsWrites() throws Exception {
         int rounds = log.size();
         database.damaged(new CorruptDatabaseException("made by a test"));
-        String refusal = "this member has to be given the database by another first";
+        String refusal = "this member's replica of the database is corrupt, incomplete or diverged,"
+                + " and is waiting for a snapshot; retry on another member";
         assertThatThrownBy(() -> run("INSERT INTO t(b) VALUES (1)")).hasMessage(refusal);
         session.begin(false);
         assertThatThrownBy(() -> run("INSERT INTO t(b) VALUES (1)")).hasMessage(refusal);
@@ -371,7 +373,7 @@ class SqlDatabaseTest {
             assertThatThrownBy(() -> SqlSessionTest.run(
                             client,
                             "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n) SELECT max(i) FROM n"))
-                    .hasMessage("the statement was ended before it was done");
+                    .hasMessage("the statement was cancelled or timed out");
             assertThat(SqlSessionTest.run(client, "SELECT 5")).isEqualTo("5");
             client.rollback();
         }

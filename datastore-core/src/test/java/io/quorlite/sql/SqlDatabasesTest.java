@@ -268,7 +268,9 @@ class SqlDatabasesTest {
         }
         renewing.join();
 
-        assertThat(failure.get()).hasMessage("more was written meanwhile than can be kept");
+        assertThat(failure.get())
+                .hasMessage("too many writes arrived to buffer while the database was unavailable;"
+                        + " a newer snapshot is needed");
         assertThat(databases.needingCopies()).containsExactly(1L);
         databases.renew(1, newer, index);
         assertThat(databases.needingCopies()).isEmpty();

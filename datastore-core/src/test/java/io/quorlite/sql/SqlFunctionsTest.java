@@ -106,7 +106,7 @@ class SqlFunctionsTest {
         assertThat((String) ask("uuid()"))
                 .matches("[0-9a-f]{8}-[0-9a-f]{4}-4[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}");
         assertThat(ask("length(randomblob(-3)) + length(randomblob('20'))")).isEqualTo(21);
-        assertThatThrownBy(() -> ask("randomblob(1000000000)")).hasMessageContaining("16777216 bytes at most");
+        assertThatThrownBy(() -> ask("randomblob(1000000000)")).hasMessageContaining("is limited to 16777216 bytes");
         assertThatThrownBy(() -> ask("random(1)")).hasMessageContaining("wrong number of arguments");
     }
 
@@ -129,9 +129,10 @@ class SqlFunctionsTest {
     @Test
     void rejectsNondeterministicTimeInReplicatedStatements() throws SQLException {
         assertThatThrownBy(() -> ask("datetime('now', 'localtime')"))
-                .hasMessageContaining("localtime depends on the machine: members would differ");
+                .hasMessageContaining("the 'localtime' modifier is not allowed in a write statement,"
+                        + " because members may have different time zones");
         assertThatThrownBy(() -> ask("datetime('2024-01-01', 'UTC')"))
-                .hasMessageContaining("utc depends on the machine");
+                .hasMessageContaining("the 'utc' modifier is not allowed in a write statement");
         circumstances.ofReplicated(NOW, new SeededNumbers(7), TimeFunction.DATE.bit());
         assertThatThrownBy(() -> ask("date('now')"))
                 .hasMessageContaining("non-deterministic use of date() in an index");

@@ -85,7 +85,7 @@ class SqlReplicaTest {
 
         assertThatThrownBy(() -> follower.meet(round, 2, 1))
                 .isInstanceOf(DivergedException.class)
-                .hasMessage("database 5 did something else than its leader in round 2");
+                .hasMessage("the results of commit group 2 in database 5 differ from the leader's");
         assertThat(Tables.rows(follower.writer(), "SELECT * FROM t")).isEmpty();
         assertThat(follower.position().sequence()).isEqualTo(1);
     }
@@ -232,7 +232,8 @@ class SqlReplicaTest {
         OwnTransaction transaction = round.begin(1, NOTHING);
         run(transaction, "INSERT INTO t(b) VALUES ('kept')");
         assertThatThrownBy(() -> run(transaction, "INSERT INTO t VALUES (9223372036854775807, 'last')"))
-                .hasMessage("a row with the largest rowid there is would have those after it drawn by lot");
+                .hasMessage("cannot insert a row with the maximum rowid (9223372036854775807): SQLite would then"
+                        + " choose random rowids, which would differ between members");
         round.finish();
 
         settle(leader.seal());
@@ -248,7 +249,7 @@ class SqlReplicaTest {
                 .isInstanceOfSatisfying(
                         SqlFailure.class, e -> assertThat(e.kind()).isEqualTo(SqlFailure.Kind.TOO_LARGE));
         assertThatThrownBy(() -> run(transaction, "INSERT INTO t(b) VALUES (?)"))
-                .hasMessage("the statement has 1 parameters, and 0 values came");
+                .hasMessage("wrong number of parameter values: the statement needs 1, but got 0");
     }
 
     @Test

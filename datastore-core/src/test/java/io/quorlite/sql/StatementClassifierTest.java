@@ -85,19 +85,19 @@ class StatementClassifierTest {
     @CsvSource(delimiter = '|', textBlock = """
         ATTACH 'x' AS y                        | ATTACH is not replicated; open the other database by its own JDBC URL
         DETACH y                               | DETACH is not replicated; open the other database by its own JDBC URL
-        VACUUM INTO 'x'                        | VACUUM INTO reaches outside the database; use "node-agent backup"
-        SELECT load_extension('x')             | load_extension() reaches outside the database
-        PRAGMA secure_delete = ON              | PRAGMA secure_delete is the cluster's: it is the same on every member
-        PRAGMA writable_schema = ON            | PRAGMA writable_schema is the cluster's
-        PRAGMA schema_version = 7              | PRAGMA schema_version is the cluster's
-        PRAGMA temp_store_directory = '/x'     | PRAGMA temp_store_directory is the cluster's
-        EXPLAIN PRAGMA foreign_keys = ON       | EXPLAIN of a PRAGMA would run it
-        CREATE TEMP TABLE n(a)                 | temporary tables live on one connection; use a table, or WITH
-        CREATE TEMPORARY VIEW n AS SELECT 1    | temporary tables live on one connection; use a table, or WITH
-        INSERT INTO u VALUES (total_changes()) | total_changes() depends on the machine: members would differ
-        INSERT INTO u SELECT sqlite_version()  | sqlite_version() depends on the machine: members would differ
-        DELETE FROM _QUORLITE                  | names that begin with _quorlite are the cluster's
-        SAVEPOINT _quorlite                    | names that begin with _quorlite are the cluster's
+        VACUUM INTO 'x'                        | VACUUM INTO is not supported, because it writes a file outside the database; use "node-agent backup"
+        SELECT load_extension('x')             | load_extension() is not supported, because every member would need
+        PRAGMA secure_delete = ON              | PRAGMA secure_delete is not allowed here: the cluster manages SQLite's settings
+        PRAGMA writable_schema = ON            | PRAGMA writable_schema is not allowed here
+        PRAGMA schema_version = 7              | PRAGMA schema_version is not allowed here
+        PRAGMA temp_store_directory = '/x'     | PRAGMA temp_store_directory is not allowed here
+        EXPLAIN PRAGMA foreign_keys = ON       | EXPLAIN PRAGMA is not supported, because SQLite would execute
+        CREATE TEMP TABLE n(a)                 | temporary tables and other TEMP objects are not supported, because they are not replicated; use a regular table or a WITH clause
+        CREATE TEMPORARY VIEW n AS SELECT 1    | temporary tables and other TEMP objects are not supported, because they are not replicated; use a regular table or a WITH clause
+        INSERT INTO u VALUES (total_changes()) | total_changes() is not allowed in a write statement, because its result could differ
+        INSERT INTO u SELECT sqlite_version()  | sqlite_version() is not allowed in a write statement, because its result could differ
+        DELETE FROM _QUORLITE                  | the name prefix _quorlite is reserved for internal use
+        SAVEPOINT _quorlite                    | the name prefix _quorlite is reserved for internal use
         """)
     void rejectsStatementsThatCannotBeReplicated(String sql, String message) {
         assertThatThrownBy(() -> classifier.traits(sql))

@@ -234,6 +234,6 @@ class WatchCatchUpTest {
 
         hub.open(sink).create(WatchRequest.of(KeyRange.all(), 2));
 
-        assertThat(sink.failure()).hasMessageContaining("no thread to catch up");
+        assertThat(sink.failure()).hasMessageContaining("no thread is available for lagging watches");
     }
 }

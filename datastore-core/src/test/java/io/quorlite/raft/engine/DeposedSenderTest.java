@@ -59,7 +59,7 @@ class DeposedSenderTest {
             term.set(6);
             for (boolean entries : new boolean[] {true, false}) {
                 assertThatThrownBy(() -> append(client, entries).get(60, TimeUnit.SECONDS))
-                        .hasMessageContaining("leads no more");
+                        .hasMessageContaining("is no longer the leader");
             }
             assertThat(requests.get()).isEqualTo(1);
         }

@@ -83,11 +83,12 @@ class PeerHandshakeTest {
         stranger.keepConnected(List.of(TWO));
 
         Await.until(
-                "refused", () -> !log.containing("cannot use its connection").isEmpty());
+                "refused",
+                () -> !log.containing("cannot complete the handshake").isEmpty());
         Thread.sleep(300); // time for about thirty more attempts
         assertThat(stranger.isConnected(TWO)).isFalse();
         assertThat(log.containing(
-                        "WARN m0000000000000011 cannot use its connection to m0000000000000022", "cluster c1"))
+                        "WARN m0000000000000011 cannot complete the handshake with m0000000000000022", "cluster c1"))
                 .hasSize(1);
         assertThat(log.containing("WARN m0000000000000022 closed a connection", "belongs to cluster c1, not c2"))
                 .hasSize(1);
@@ -103,7 +104,7 @@ class PeerHandshakeTest {
 
         Await.until(
                 "refused",
-                () -> !log.containing("cannot use its connection", "this is member m0000000000000022")
+                () -> !log.containing("cannot complete the handshake", "this is member m0000000000000022")
                         .isEmpty());
         assertThat(one.isConnected(THREE)).isFalse();
         assertWorks(one, TWO);
@@ -120,7 +121,8 @@ class PeerHandshakeTest {
 
                 Await.until(
                         "noticed",
-                        () -> !log.containing("it is member m0000000000000033").isEmpty());
+                        () -> !log.containing("the peer is member m0000000000000033")
+                                .isEmpty());
                 assertThat(connected).isFalse();
                 assertThat(one.isConnected(TWO)).isFalse();
                 assertThat(accepted.getInputStream().readNBytes(Hello.BYTES)).hasSize(Hello.BYTES);
@@ -163,8 +165,11 @@ class PeerHandshakeTest {
             }
         }
 
-        Await.until("all told", () -> log.containing("no Quorlite peer").size() >= garbage.length);
-        assertThat(log.containing("WARN", "no Quorlite peer")).hasSize(garbage.length);
+        Await.until(
+                "all told",
+                () -> log.containing("does not use the Quorlite peer protocol").size() >= garbage.length);
+        assertThat(log.containing("WARN", "does not use the Quorlite peer protocol"))
+                .hasSize(garbage.length);
         assertThat(log.containing("ERROR")).isEmpty();
         assertThat(log.containing("lost its connection")).isEmpty();
         assertWorks(one, TWO);
@@ -191,7 +196,7 @@ class PeerHandshakeTest {
         try (Socket socket = connectTo(two)) {
             assertThat(isClosed(socket)).isTrue();
         }
-        assertThat(log.containing("it said no hello")).hasSize(1);
+        assertThat(log.containing("the peer sent no handshake message")).hasSize(1);
     }
 
     @Test

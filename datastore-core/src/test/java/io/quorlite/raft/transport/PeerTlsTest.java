@@ -136,7 +136,8 @@ class PeerTlsTest {
         Await.until("refused", () -> !refusals(reason).isEmpty());
         Await.until(
                 "told",
-                () -> !log.containing("WARN m0000000000000011 cannot use").isEmpty());
+                () -> !log.containing("WARN m0000000000000011 cannot complete the handshake")
+                        .isEmpty());
         Thread.sleep(500); // ten more attempts
         assertThat(refusals(reason)).hasSize(1);
         assertThat(stranger.isConnected(TWO)).isFalse();
@@ -157,7 +158,7 @@ class PeerTlsTest {
 
         Await.until(
                 "refused",
-                () -> !log.containing("we do not take its certificate: it is the certificate of CN=33")
+                () -> !log.containing("the peer's certificate was rejected: it is the certificate of CN=33")
                         .isEmpty());
         assertThat(one.isConnected(TWO)).isFalse();
     }
@@ -174,7 +175,7 @@ class PeerTlsTest {
         revoked.add(pair.certificate().getSerialNumber());
 
         Await.until("closed", () -> !one.isConnected(TWO) && !two.isPresent(ONE));
-        assertThat(log.containing("closes its connection with m0000000000000011: certificate"))
+        assertThat(log.containing("is closing its connection to m0000000000000011: certificate"))
                 .hasSize(1);
 
         holder.hold(ours.issue(ONE));

@@ -390,7 +390,8 @@ class PeerTransportTest {
 
             Await.until(
                     "noticed",
-                    () -> !log.containing("lost its connection", "silent").isEmpty());
+                    () -> !log.containing("lost its connection", "keep-alive timeout")
+                            .isEmpty());
             Await.until("connected again", () -> one.isConnected(TWO));
         }
     }
