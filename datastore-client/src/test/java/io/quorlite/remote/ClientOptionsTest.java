@@ -22,7 +22,7 @@ class ClientOptionsTest {
     void rejectsPlaintextPasswordToRemoteHostByDefault(String url) {
         SessionException refusal =
                 catchThrowableOfType(SessionException.class, () -> new RemoteProvider().find(url(url)));
-        assertThat(refusal).hasMessageContaining("as plain text; give cacert").hasMessageNotContaining("hunter2");
+        assertThat(refusal).hasMessageContaining("unencrypted; set cacert").hasMessageNotContaining("hunter2");
     }
 
     @ParameterizedTest

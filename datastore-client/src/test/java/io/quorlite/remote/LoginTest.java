@@ -49,6 +49,6 @@ class LoginTest {
     void rejectsMalformedResponse(String answer) {
         assertThatThrownBy(() -> token(answer))
                 .isInstanceOf(StatusRuntimeException.class)
-                .hasMessageContaining("an answer that cannot be read");
+                .hasMessageContaining("cannot parse the Authenticate response");
     }
 }

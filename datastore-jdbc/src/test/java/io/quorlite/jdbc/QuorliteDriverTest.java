@@ -58,7 +58,9 @@ class QuorliteDriverTest {
             })
     void errorNeverEchoesPassword(String url) {
         SQLException failure = catchThrowableOfType(SQLException.class, () -> DriverManager.getConnection(url));
-        assertThat(Throwables.getStackTrace(failure)).contains("write ").doesNotContain("hunter2");
+        assertThat(Throwables.getStackTrace(failure))
+                .containsAnyOf("escape & in a value as %26", "invalid JDBC URL; use ")
+                .doesNotContain("hunter2");
     }
 
     @Test
@@ -79,8 +81,8 @@ class QuorliteDriverTest {
     @Test
     void reportsMissingProvider() {
         assertThatThrownBy(() -> DriverManager.getConnection("jdbc:quorlite:embedded:n1/app?secret=s"))
-                .hasMessage("nothing on the class path opens jdbc:quorlite:embedded:n1/app; this driver alone has no"
-                        + " databases");
+                .hasMessage("no provider on the class path supports jdbc:quorlite:embedded:n1/app; add"
+                        + " datastore-client for a network URL, or datastore-core for an embedded URL");
         assertThatThrownBy(() -> DriverManager.getConnection("jdbc:other:x"))
                 .hasMessageContaining("No suitable driver");
     }

@@ -88,7 +88,7 @@ class StatementsTest {
         }
         assertThat(rows.next()).isFalse();
         assertThat(rows.isAfterLast()).isTrue();
-        assertThatThrownBy(() -> rows.getInt(1)).hasMessageContaining("on no row");
+        assertThatThrownBy(() -> rows.getInt(1)).hasMessageContaining("not positioned on a row");
 
         statement.setMaxRows(10);
         assertThat(column(statement.executeQuery(numbers))).hasSize(10);
@@ -104,7 +104,7 @@ class StatementsTest {
             insert.setInt(1, 1);
             assertThat(catchThrowableOfType(SQLException.class, insert::execute).getSQLState())
                     .isEqualTo("07001");
-            assertThatThrownBy(() -> insert.setInt(0, 1)).hasMessageContaining("counted from 1");
+            assertThatThrownBy(() -> insert.setInt(0, 1)).hasMessageContaining("must be between 1 and");
             insert.setString(2, "b");
             assertThat(insert.executeUpdate()).isOne();
         }

@@ -124,7 +124,7 @@ class TransactionsTest {
         assertThat(first.getSavepointName()).isEqualTo("same \"name\"");
 
         Savepoint later = connection.setSavepoint();
-        assertThatThrownBy(() -> connection.rollback(first)).hasMessageContaining("transaction is over");
+        assertThatThrownBy(() -> connection.rollback(first)).hasMessageContaining("transaction has ended");
         connection.rollback(later);
     }
 

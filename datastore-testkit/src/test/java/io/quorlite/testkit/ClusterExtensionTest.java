@@ -92,7 +92,7 @@ class ClusterExtensionTest {
                 .filter(member -> !member.isRunning())
                 .findFirst()
                 .orElseThrow();
-        assertThatThrownBy(stopped::store).hasMessage(stopped.name() + " does not run");
+        assertThatThrownBy(stopped::store).hasMessage("member " + stopped.name() + " is not running");
         assertThat(cluster.follower()).isNotSameAs(stopped);
     }
 
@@ -113,7 +113,7 @@ class ClusterExtensionTest {
         PeerSecurity tls = new PeerSecurity(new TlsIdentity(null, null), (certificate, id) -> null);
 
         assertThatThrownBy(() -> TestCluster.start(1, settings -> settings.peerSecurity(tls)))
-                .hasMessageContaining("leave peerSecurity out");
+                .hasMessageContaining("do not set peerSecurity");
     }
 
     private static void put(Datastore store, String key, String value) {

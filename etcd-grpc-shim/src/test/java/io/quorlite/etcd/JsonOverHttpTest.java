@@ -185,7 +185,7 @@ class JsonOverHttpTest {
                 post("/v3/kv/put", key, "Origin", "http://evil.example", "Content-Type", "text/plain");
         assertThat(refused.statusCode()).isEqualTo(403);
         assertThat(refused.body())
-                .contains("a web page (http://evil.example) asks this, in somebody's browser", "'cors'");
+                .contains("cross-site request from a browser (http://evil.example) rejected", "'cors'");
         // a page that has reached this host through DNS rebinding
         assertThat(post("/v3/kv/put", key, "Sec-Fetch-Site", "same-origin").statusCode())
                 .isEqualTo(403);
@@ -259,7 +259,7 @@ class JsonOverHttpTest {
 
             HttpResponse<String> refused = client.send(many, HttpResponse.BodyHandlers.ofString());
             assertThat(refused.statusCode()).isEqualTo(503);
-            assertThat(refused.body()).contains("the memory for answers is used up");
+            assertThat(refused.body()).contains("the memory limit for responses is reached");
             await("nothing is kept of it", () -> other.unreadBytes() == 0);
         }
     }

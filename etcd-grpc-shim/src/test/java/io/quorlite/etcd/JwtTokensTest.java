@@ -95,16 +95,16 @@ class JwtTokensTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
-            simple,                                     | not 'simple,'
+            simple,                                     | got 'simple,'
             JWS | simple, or jwt,sign-method=RS256,priv-key=FILE
-            jwt                                         | not without sign-method
+            jwt                                         | sign-method is missing
             jwt,sign-method=HS256                       | HS256 needs a private key
-            jwt,sign-method=HS256,sign-method=HS256     | not 'sign-method=HS256'
-            jwt,priv-key                                | not 'priv-key'
-            jwt,key=a                                   | not 'key=a'
+            jwt,sign-method=HS256,sign-method=HS256     | the option 'sign-method=HS256' is unknown, repeated
+            jwt,priv-key                                | the option 'priv-key' is unknown, repeated or has no value
+            jwt,key=a                                   | the option 'key=a' is unknown
             jwt,sign-method=HS256,priv-key=none         | the key file none cannot be read
-            jwt,sign-method=HS256,priv-key=KEY,ttl=5    | ttl is 1s or more, such as 300s, 5m or 1h30m; not 5
-            jwt,sign-method=HS256,priv-key=KEY,ttl=-5m  | ttl is 1s or more
+            jwt,sign-method=HS256,priv-key=KEY,ttl=5    | ttl must be 1s or more, such as 300s, 5m or 1h30m; got 5
+            jwt,sign-method=HS256,priv-key=KEY,ttl=-5m  | ttl must be 1s or more
             """)
     void invalidSettingsProduceSpecificErrors(String text, String message) throws Exception {
         Path key = Files.write(temp.resolve("key"), new byte[] {1});

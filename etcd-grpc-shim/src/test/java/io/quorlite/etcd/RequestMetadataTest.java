@@ -93,7 +93,7 @@ class RequestMetadataTest {
 
         assertThatThrownBy(() -> put(1 << 20))
                 .isInstanceOf(StatusRuntimeException.class)
-                .hasMessageStartingWith("RESOURCE_EXHAUSTED: the request is too large: its metadata take 1048")
+                .hasMessageStartingWith("RESOURCE_EXHAUSTED: the request is too large: its metadata has 1048")
                 .extracting(e -> ((StatusRuntimeException) e).getStatus().getCode())
                 .isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
         assertThat(put(1)).isEqualTo(3);

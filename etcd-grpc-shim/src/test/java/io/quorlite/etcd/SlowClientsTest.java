@@ -59,9 +59,9 @@ class SlowClientsTest {
     private static final int STREAMS_MAX = 30;
 
     private static final String REFUSAL =
-            "etcdserver: too many requests: the memory for answers is used up, by this one or by others that clients"
-                    + " have yet to read; ask for less at a time, with a limit, or later";
-    private static final String FAREWELL = "its answers, which this client leaves unread; connect again and read them";
+            "etcdserver: too many requests: the memory limit for responses is reached, by this response or by others"
+                    + " that clients have not read yet; request fewer keys with a limit, or retry later";
+    private static final String FAREWELL = "this client has not read; reconnect and read responses promptly";
 
     @TempDir
     Path directory;
@@ -374,7 +374,7 @@ class SlowClientsTest {
         await("idle streams leave nothing unread", () -> server.unreadBytes() == 0);
         Status refused = new SlowWatch(channel, 0).end.get(30, TimeUnit.SECONDS);
         assertThat(refused.getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
-        assertThat(refused.getDescription()).startsWith("etcdserver: too many requests: clients hold 30 streams");
+        assertThat(refused.getDescription()).startsWith("etcdserver: too many requests: the limit of 30 open streams");
 
         watches.get(0).requests.cancel("enough", null);
         await("there is room for another", () -> {

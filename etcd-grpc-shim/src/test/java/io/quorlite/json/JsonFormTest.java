@@ -73,13 +73,13 @@ class JsonFormTest {
             value = {
                 "junk             | Expect message object but got: \"junk\"",
                 "[]               | Expect message object but got: []",
-                "{\"key\":\"*\"}  | keys, values and other bytes are to be written in base64",
+                "{\"key\":\"*\"}  | keys, values and other byte fields must be encoded in base64",
                 "{\"limit\":1.5}  | Not an int64 value: 1.5",
                 "{\"key\":\"Zm9v\"| End of input at line 1 column 14 path $.key"
             })
     void rejectsInvalidJsonWithClearError(String json, String reason) {
         assertThatThrownBy(() -> requests(RANGE, json))
-                .hasMessage("INVALID_ARGUMENT: no RangeRequest in JSON: " + reason);
+                .hasMessage("INVALID_ARGUMENT: the request body is not a valid JSON RangeRequest: " + reason);
     }
 
     /** Expanding these numbers digit by digit would take minutes. */
@@ -111,7 +111,7 @@ class JsonFormTest {
     void rejectsExcessiveNesting() {
         String deep = "{\"x\":" + "[".repeat(100_000) + "]".repeat(100_000) + "}";
 
-        assertThatThrownBy(() -> requests(RANGE, deep)).hasMessageContaining("no RangeRequest in JSON: ");
+        assertThatThrownBy(() -> requests(RANGE, deep)).hasMessageContaining("the request body is not a valid JSON RangeRequest: ");
     }
 
     /** Older gRPC gateways put the text in {@code error}; newer ones have only {@code message}. */

@@ -152,17 +152,17 @@ class JwtKeyTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
-            none  | rsa | "" | "'none' signs no tokens"
-            ""    | rsa | "" | "'' signs no tokens"
-            HS256 | ""  | "" | HS256 needs a private key, of any bytes
-            RS256 | ""  | "" | RS256 needs a private key, or a public one to know tokens by
-            RS256 | p256 | "" | there is no private RSA key in it that can be read without a password
-            ES256 | rsa | "" | there is no private EC key in it
-            ES256 | p384 | "" | ES256 needs a key of the curve P-256
-            ES512 | p256 | "" | ES512 needs a key of the curve P-521
-            ES256 | p256 | rsa | there is no public EC key in it
-            ES256 | p256 | other | the public key is not that of the private key
-            ES256 | text | "" | there is no private EC key in it
+            none  | rsa | "" | "unknown JWT signing method 'none'"
+            ""    | rsa | "" | "unknown JWT signing method ''"
+            HS256 | ""  | "" | HS256 needs a private key: a non-empty shared secret of any bytes
+            RS256 | ""  | "" | RS256 needs a private key to sign tokens, or a public key to only verify them
+            RS256 | p256 | "" | contains no readable, unencrypted private RSA key
+            ES256 | rsa | "" | contains no readable, unencrypted private EC key
+            ES256 | p384 | "" | ES256 needs a key on the curve P-256
+            ES512 | p256 | "" | ES512 needs a key on the curve P-521
+            ES256 | p256 | rsa | contains no readable, unencrypted public EC key
+            ES256 | p256 | other | the public key does not match the private key
+            ES256 | text | "" | contains no readable, unencrypted private EC key
             """)
     void reportsMismatchedKeysAndAlgorithms(String method, String own, String open, String message) {
         assertThatThrownBy(() -> JwtKey.of(method, named(own, true), named(open, false)))

@@ -178,13 +178,13 @@ class GrpcServerTest {
         assertThat(call(sql, MethodDescriptor.MethodType.SERVER_STREAMING)).isEqualTo("sql");
 
         assertThatThrownBy(() -> call(other, MethodDescriptor.MethodType.SERVER_STREAMING))
-                .hasMessageStartingWith("UNAVAILABLE: other cannot: clients hold 1 streams open");
+                .hasMessageStartingWith("UNAVAILABLE: other cannot: the limit of 1 open streams");
     }
 
     @Test
     void rejectsDuplicateProbePaths() {
         assertThatThrownBy(() -> start(sql, new Family("sql")))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageStartingWith("two families answer /sql");
+                .hasMessageStartingWith("two service families register the HTTP path /sql");
     }
 }

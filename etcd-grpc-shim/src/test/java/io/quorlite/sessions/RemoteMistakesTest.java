@@ -91,17 +91,17 @@ class RemoteMistakesTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "//HERE/app?colour=red       | 08001 | there is no option \"colour\"; the options are cacert, cert",
+                "//HERE/app?colour=red       | 08001 | unknown option \"colour\"; valid options are cacert, cert",
                 "//HERE/app?create=false     | 08001 | there is no database app",
-                "//HERE/app?create=no        | 08001 | create is true or false",
-                "//HERE/app?connectTimeout=0 | 08001 | connectTimeout is a number of seconds",
-                "//HERE/app?password=x       | 08001 | a password, and no user",
-                "//HERE/app?tls=true         | 08001 | it speaks plain text: leave out cacert, cert, key and tls",
-                "//HERE/app?cacert=/no/file  | 08001 | cacert: there is no file /no/file",
-                "//HERE/app?cert=pom.xml     | 08001 | cert and key belong together",
-                "//HERE/app?cacert=pom.xml   | 08001 | cacert cannot be used, they have to be files in PEM form",
-                "//here:port/app             | 08001 | is no address; write HOST:PORT",
-                "//::1/app                   | 08001 | is no address; write HOST:PORT, and [::1]:PORT"
+                "//HERE/app?create=no        | 08001 | create must be true or false",
+                "//HERE/app?connectTimeout=0 | 08001 | connectTimeout must be between 1 and",
+                "//HERE/app?password=x       | 08001 | the password option requires the user option",
+                "//HERE/app?tls=true         | 08001 | does not use TLS: remove the options cacert, cert, key and tls",
+                "//HERE/app?cacert=/no/file  | 08001 | cacert: the file /no/file does not exist",
+                "//HERE/app?cert=pom.xml     | 08001 | cert and key must be set together",
+                "//HERE/app?cacert=pom.xml   | 08001 | cannot load cacert (PEM format is required)",
+                "//here:port/app             | 08001 | invalid address \"here:port\"; use HOST:PORT",
+                "//::1/app                   | 08001 | invalid address \"::1\"; use HOST:PORT, or [::1]:PORT"
             })
     @Full
     void invalidUrlErrorExplainsFix(String url, String state, String message) {
@@ -115,7 +115,7 @@ class RemoteMistakesTest {
         try (ServedService etcd =
                 new ServedService(new KVGrpc.KVImplBase() {}, Map.of(), () -> true, Status.UNAVAILABLE)) {
             SQLException failure = refused("jdbc:quorlite://127.0.0.1:" + etcd.port() + "/app");
-            assertThat(failure.getMessage()).contains("has no SQL databases");
+            assertThat(failure.getMessage()).contains("does not support SQL databases");
             assertThat(failure.getSQLState()).isEqualTo("0A500");
         }
     }

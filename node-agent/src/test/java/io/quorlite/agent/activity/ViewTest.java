@@ -44,12 +44,13 @@ class ViewTest {
 
         assertThat(told(before, without))
                 .containsExactly(
-                        "n3 is gone: no connection to it", "no leader: nothing can be written until one is elected");
-        assertThat(told(without, elected)).containsExactly("n2 was elected leader, in term 2");
-        assertThat(told(elected, view(2, 2, N1, N2, N3))).containsExactly("n3 is back");
+                        "n3 is unreachable: the connection was lost",
+                        "no leader: writes are unavailable until a leader is elected");
+        assertThat(told(without, elected)).containsExactly("n2 was elected leader in term 2");
+        assertThat(told(elected, view(2, 2, N1, N2, N3))).containsExactly("n3 is reachable again");
         assertThat(told(before, view(3, 3, N1, N2, N3)))
                 .as("an election between two looks")
-                .containsExactly("n3 was elected leader, in term 3");
+                .containsExactly("n3 was elected leader in term 3");
     }
 
     @Test
@@ -58,8 +59,8 @@ class ViewTest {
 
         assertThat(told(view(1, 1, N1, N2), view(1, 1, N1, N2, joining))).containsExactly("n3 joined");
         assertThat(View.contact(joining, false)).isEqualTo(Contact.NONE_YET);
-        assertThat(told(view(1, 1, N1, N2, joining), view(1, 1, N1, N2, N3))).containsExactly("n3 votes now");
-        assertThat(told(view(1, 1, N1, N2, N3), view(1, 1, N1, N2))).containsExactly("n3 is no member any more");
+        assertThat(told(view(1, 1, N1, N2, joining), view(1, 1, N1, N2, N3))).containsExactly("n3 was promoted to voter");
+        assertThat(told(view(1, 1, N1, N2, N3), view(1, 1, N1, N2))).containsExactly("n3 was removed from the cluster");
     }
 
     @Test
@@ -81,10 +82,10 @@ class ViewTest {
         assertThat(told(before, now))
                 .containsExactly(
                         "this node has a new certificate, valid until 2030-01-02",
-                        "another authority is believed, too",
-                        "n1 made a backup, of revision 12",
+                        "a CA was added to the trusted CAs",
+                        "n1 created a backup at revision 12",
                         "this node's disk is full",
-                        "alarm NOSPACE");
-        assertThat(told(now, before)).contains("this node's disk has room again", "alarm NOSPACE is over");
+                        "alarm NOSPACE was raised");
+        assertThat(told(now, before)).contains("this node has enough free disk space again", "alarm NOSPACE was cleared");
     }
 }

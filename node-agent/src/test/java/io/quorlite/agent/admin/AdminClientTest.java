@@ -41,7 +41,7 @@ final class AdminClientTest {
 
         assertThat(refusal.exitCode()).isEqualTo(ExitCode.TIMEOUT);
         assertThat(refusal.code()).isEqualTo(AdminClient.NO_ANSWER);
-        assertThat(refusal.text()).contains("may have happened");
+        assertThat(refusal.text()).contains("may have taken effect");
     }
 
     @Test
@@ -77,7 +77,7 @@ final class AdminClientTest {
             Refusal refusal = refusalFrom(socket, "GET");
             answered.join();
 
-            assertThat(refusal.text()).contains("is not the admin API of a node agent", "port 2382");
+            assertThat(refusal.text()).contains("is not a node agent's admin API", "port 2382");
         }
     }
 
@@ -93,7 +93,7 @@ final class AdminClientTest {
 
         assertThat(refusal.exitCode()).isEqualTo(ExitCode.VERSION_SKEW);
         assertThat(refusal.text()).contains("older version", "node-agent restart");
-        assertThat(leader.refusal("/v1/keys/value", reply).text()).contains("https://127.0.0.1:2382", "Upgrade it");
+        assertThat(leader.refusal("/v1/keys/value", reply).text()).contains("https://127.0.0.1:2382", "Upgrade that node");
         assertThat(here.refusal("/v1/members/n2", reply).text()).isEqualTo(told.text());
     }
 

@@ -34,7 +34,7 @@ class BackupRouteTest {
 
             assertThatThrownBy(() -> route.create(REQUEST))
                     .isInstanceOf(Refusal.class)
-                    .hasMessageContaining("2 others are being made or still being sent");
+                    .hasMessageContaining("the limit of 2 concurrent downloads is reached");
 
             sent.get(0).close();
             create(route).close();

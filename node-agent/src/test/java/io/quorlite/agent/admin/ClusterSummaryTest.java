@@ -105,12 +105,12 @@ class ClusterSummaryTest {
         ClusterStatus status = summary(1, 1);
 
         assertThat(status.degraded())
-                .startsWith("the disk of n2 is full: only reads and what frees space are taken there.");
-        assertThat(status.members().get(1).message()).isEqualTo("its disk is full but for 62.9 MB");
+                .startsWith("the disk of n2 is full: that node accepts only reads, and writes that free space.");
+        assertThat(status.members().get(1).message()).isEqualTo("its disk is full (62.9 MB free)");
         assertThat(status.warnings())
                 .containsExactly(new ClusterStatus.Warning(
                         "W-DISK",
-                        "the disk of n3 has little room left: 1.1 GB of 107 GB. Writes are refused when it is full."));
+                        "n3 is low on disk space: 1.1 GB free of 107 GB. Writes are rejected when the disk is full."));
     }
 
     @Test
@@ -121,7 +121,7 @@ class ClusterSummaryTest {
         answers.put(2L, Answer.of(status(2, 1, 1_000, ENDS)));
         assertThat(summary(1, 1).warnings()).singleElement().satisfies(warning -> {
             assertThat(warning.code()).isEqualTo("W-SQL-QUOTA");
-            assertThat(warning.text()).startsWith("SQL databases take 950 MB of their quota of 1.0 GB.");
+            assertThat(warning.text()).startsWith("SQL databases use 950 MB of their quota of 1.0 GB.");
         });
 
         sqlRoom = new SqlRoom(100_000_000, 1_000_000_000);
@@ -130,7 +130,7 @@ class ClusterSummaryTest {
         answers.put(3L, Answer.of(status(3, 1, 1_000, ENDS)));
         assertThat(summary(1, 1).warnings()).singleElement().satisfies(warning -> {
             assertThat(warning.code()).isEqualTo("W-SQL-QUOTAS");
-            assertThat(warning.text()).contains("the leader's counts: n1 1.0 GB, n2 1.0 GB, n3 none.");
+            assertThat(warning.text()).contains("the leader's quota applies: n1 1.0 GB, n2 1.0 GB, n3 none.");
         });
         assertThat(summary(1, 1).sqlRoom()).isEqualTo(new SqlRoom(100_000_000, 1_000_000_000));
     }
@@ -147,7 +147,8 @@ class ClusterSummaryTest {
         ClusterStatus status = summary(1, 1);
 
         assertThat(status.degraded())
-                .isEqualTo("n3: its data is damaged, and it is being sent the others': it votes, but serves nobody");
+                .isEqualTo("n3: its data is corrupt and is being replaced by a snapshot from another node; it votes but"
+                        + " serves no requests");
         assertThat(status.faultTolerance()).isZero();
 
         known.remove(2);
@@ -155,7 +156,7 @@ class ClusterSummaryTest {
         answers.clear();
         alarms = List.of("CORRUPT");
         answers.put(1L, Answer.of(status(1, 1, 1_000, ENDS)));
-        assertThat(summary(1, 1).degraded()).endsWith("A backup has it: node-agent restore FILE");
+        assertThat(summary(1, 1).degraded()).endsWith("Restore a backup: node-agent restore FILE");
     }
 
     @Test
@@ -167,7 +168,7 @@ class ClusterSummaryTest {
         answers.put(2L, Answer.of(status(2, 1, 1_000, ENDS)));
         answers.put(3L, Answer.failed("connection refused"));
 
-        assertThat(summary(1, 1).degraded()).startsWith("n3: its data is damaged");
+        assertThat(summary(1, 1).degraded()).startsWith("n3: its data is corrupt");
     }
 
     @Test
@@ -200,7 +201,8 @@ class ClusterSummaryTest {
 
         assertThat(cluster.ha()).isFalse();
         assertThat(cluster.degraded())
-                .isEqualTo("losing one more node stops writes. Start n3, or replace it: node-agent remove-node n3");
+                .isEqualTo("losing one more node stops writes. Start n3, or remove and replace the failed node:"
+                        + " node-agent remove-node n3");
         assertThat(cluster.members().get(2).state()).isEqualTo("down");
         assertThat(cluster.members().get(2).downMillis()).isEqualTo(4_000L);
         assertThat(cluster.members().get(2).lagEntries())
@@ -297,7 +299,7 @@ class ClusterSummaryTest {
 
         assertThat(cluster.quorum().healthy()).isEqualTo(3);
         assertThat(cluster.members().get(2).state()).isEqualTo("degraded");
-        assertThat(cluster.degraded()).isEqualTo("n3: replicates, but its admin API is not reachable: timeout");
+        assertThat(cluster.degraded()).isEqualTo("n3: replicating, but its admin API is not reachable: timeout");
     }
 
     @Test
@@ -317,7 +319,8 @@ class ClusterSummaryTest {
                 .containsExactly("voter", "voter", "voter", "standby", "joining");
         assertThat(cluster.quorum()).isEqualTo(new ClusterStatus.Quorum(3, 3, 2));
         assertThat(cluster.degraded())
-                .isEqualTo("n5 is down; no voter is missing. Start n5, or replace it: node-agent remove-node n5");
+                .isEqualTo("n5 is down; all voters are up. Start n5, or remove and replace the failed node:"
+                        + " node-agent remove-node n5");
     }
 
     @Test
@@ -328,7 +331,7 @@ class ClusterSummaryTest {
 
         assertThat(summary(1, 1).warnings())
                 .extracting(ClusterStatus.Warning::text)
-                .containsExactly("the certificate of n1 ends in 3 d and has not been renewed");
+                .containsExactly("the certificate of n1 expires in 3 d and has not been renewed");
     }
 
     @Test
@@ -342,7 +345,7 @@ class ClusterSummaryTest {
                 .extracting(ClusterStatus.Warning::text)
                 .asString()
                 .startsWith("the certificate of n1 has expired")
-                .contains("renewed once that node reaches a leader");
+                .contains("renewed automatically when that node reaches a leader");
     }
 
     private static ClusterSummary.Validity ending(int days) {
@@ -364,7 +367,7 @@ class ClusterSummaryTest {
                                 BackupStatus.NONE,
                                 NOW)
                         .degraded())
-                .startsWith("clients are refused until " + begin + ", in 2 d")
+                .startsWith("clients cannot connect until " + begin + ", in 2 d")
                 .endsWith("node-agent certs rotate-ca");
     }
 
@@ -395,13 +398,13 @@ class ClusterSummaryTest {
         assertThat(backupWarnings(3_600, null)).isEmpty();
         assertThat(backupWarnings(90_000, null)).singleElement().satisfies(warning -> {
             assertThat(warning.code()).isEqualTo("W-BACKUP-OLD");
-            assertThat(warning.text()).contains("The newest is 25 h old.", "node-agent backup schedule");
+            assertThat(warning.text()).contains("The latest backup is 25 h old.", "node-agent backup schedule");
         });
         assertThat(backupWarnings(3_600, "on n2: the disk is full"))
                 .singleElement()
                 .satisfies(warning -> {
                     assertThat(warning.code()).isEqualTo("W-BACKUP-FAILED");
-                    assertThat(warning.text()).contains("on n2: the disk is full. The newest is 1 h old.");
+                    assertThat(warning.text()).contains("on n2: the disk is full. The latest backup is 1 h old.");
                 });
     }
 

@@ -15,15 +15,16 @@ class DatabaseSummaryTest {
 
     @Test
     void announcesSnapshotOnlyIfAnotherMemberMayHaveTheDatabase() {
-        assertThat(message(2, LOST, WHOLE)).isEqualTo("n1 takes another node's copy");
-        assertThat(message(3, LOST, LOST)).isEqualTo("n1, n2 take another node's copy");
+        assertThat(message(2, LOST, WHOLE)).isEqualTo("n1 needs a snapshot from another node");
+        assertThat(message(3, LOST, LOST)).isEqualTo("n1, n2 need a snapshot from another node");
         assertThat(message(1, LOST))
-                .isEqualTo("no node has all of it: restore a backup, or save what is left and drop it");
+                .isEqualTo("no node has an intact replica: restore a backup, or export the remaining data and drop"
+                        + " the database");
     }
 
     @Test
     void reportsMemberWaitingForDiskSpace() {
-        assertThat(message(3, WHOLE, ROOMLESS, WHOLE)).isEqualTo("n2 waits for room on its disk");
+        assertThat(message(3, WHOLE, ROOMLESS, WHOLE)).isEqualTo("n2 is waiting for free disk space");
         assertThat(message(3, WHOLE, WHOLE, WHOLE)).isEmpty();
     }
 

@@ -143,7 +143,7 @@ class EventsCleanupTest {
 
         assertThatThrownBy(() -> new EventsCleanup(store).handle(request))
                 .isInstanceOf(Refusal.class)
-                .hasMessageContaining("There is no 'dryrun' here");
+                .hasMessageContaining("Unknown field 'dryrun'");
         assertThat(count("/registry/events/")).isEqualTo(1);
     }
 }

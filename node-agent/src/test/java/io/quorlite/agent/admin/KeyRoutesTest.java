@@ -87,7 +87,7 @@ class KeyRoutesTest {
         assertThat(get(KeyRoutes.LIST, KeyRoutes.Page.class, "limit", "2").keys())
                 .hasSize(2);
         assertThatThrownBy(() -> get(KeyRoutes.LIST, KeyRoutes.Page.class, "limit", "0"))
-                .hasMessageContaining("limit: 1 or more, not 0");
+                .hasMessageContaining("limit must be at least 1, not 0");
         assertThat(all).hasSize(KEYS + 1).extracting(KeyRoutes.Key::key).doesNotHaveDuplicates();
         assertThat(all.get(0).bytes()).isEqualTo(5);
         assertThat(get(KeyRoutes.LIST, KeyRoutes.Page.class, "revision", "2").revision())
@@ -109,7 +109,7 @@ class KeyRoutesTest {
                         .value())
                 .isEqualTo("b2xk");
         assertThatThrownBy(() -> get(KeyRoutes.VALUE, KeyRoutes.Value.class, "key", "K"))
-                .hasMessageContaining("There is no key 'K'");
+                .hasMessageContaining("Key 'K' does not exist");
     }
 
     @Test
@@ -140,7 +140,7 @@ class KeyRoutesTest {
         KeyRoutes.EventPage silent = get(KeyRoutes.EVENTS, KeyRoutes.EventPage.class, "from", "5", "wait", "0");
         assertThat(silent).isEqualTo(new KeyRoutes.EventPage(List.of(), 5));
         store.compact(4, true).join();
-        assertThatThrownBy(() -> events("2")).hasMessageContaining("Revision 2 is compacted away");
+        assertThatThrownBy(() -> events("2")).hasMessageContaining("Revision 2 has been compacted");
     }
 
     private KeyRoutes.EventPage events(String from) throws Exception {

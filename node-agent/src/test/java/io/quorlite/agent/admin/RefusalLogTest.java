@@ -17,22 +17,22 @@ final class RefusalLogTest {
         }
         assertThat(lines)
                 .hasSize(RefusalLog.LINES_A_MINUTE)
-                .containsOnly("GET /v1/members from 192.0.2.1 refused: no certificate was shown");
+                .containsOnly("admin request GET /v1/members from 192.0.2.1 rejected: no certificate was shown");
 
         log.minuteIsOver();
-        assertThat(lines).last().asString().startsWith("190 more requests were refused");
+        assertThat(lines).last().asString().startsWith("190 more admin requests were rejected");
 
         log.refused("POST /v1/stop", "192.0.2.1", "no certificate was shown");
-        assertThat(lines).last().asString().startsWith("POST /v1/stop");
+        assertThat(lines).last().asString().startsWith("admin request POST /v1/stop");
 
         log.minuteIsOver();
-        assertThat(lines).as("nothing more was refused").last().asString().startsWith("POST /v1/stop");
+        assertThat(lines).as("nothing more was refused").last().asString().startsWith("admin request POST /v1/stop");
     }
 
     @Test
     void truncatesLongRequests() {
         log.refused("GET /" + "x".repeat(4_000), "192.0.2.1", "no certificate was shown");
 
-        assertThat(lines.get(0)).hasSizeLessThan(200).startsWith("GET /xxx").endsWith("no certificate was shown");
+        assertThat(lines.get(0)).hasSizeLessThan(200).startsWith("admin request GET /xxx").endsWith("no certificate was shown");
     }
 }

@@ -102,7 +102,7 @@ final class UploadTest {
                 .hasMessageContaining("are free");
         assertThatThrownBy(() -> local().upload("POST", "/v1/file", neverSent(0), LONG))
                 .isInstanceOf(Refusal.class)
-                .hasMessageContaining("No file was sent");
+                .hasMessageContaining("The upload is empty or has no Content-Length");
         awaitNothingLeft();
     }
 
@@ -117,7 +117,7 @@ final class UploadTest {
 
         assertThatThrownBy(() -> local().upload("POST", "/v1/file", neverSent(10), LONG))
                 .isInstanceOf(Refusal.class)
-                .hasMessageContaining("Another file is being sent");
+                .hasMessageContaining("Another upload to this node is in progress");
 
         client.close();
         awaitNothingLeft(); // while the handler is still running

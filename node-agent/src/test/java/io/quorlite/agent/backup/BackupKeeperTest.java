@@ -43,7 +43,7 @@ class BackupKeeperTest {
 
             keeper.settings(settings(file));
             BackupStatus failed = await(store, status -> status.failure() != null);
-            assertThat(failed.failure()).isEqualTo("on n1: " + file + " is no directory");
+            assertThat(failed.failure()).isEqualTo("on n1: " + file + " is not a directory");
             assertThat(Path.of(String.valueOf(failed.file())))
                     .as("the last good one")
                     .exists();

@@ -83,7 +83,7 @@ class ScheduledFilesTest {
     void failsIfBackupDirectoryIsAFile() throws Exception {
         Path file = Files.createFile(folder.resolve("backups"));
 
-        assertThatThrownBy(() -> new ScheduledFiles(file, 1).next(NOW, false)).hasMessage(file + " is no directory");
+        assertThatThrownBy(() -> new ScheduledFiles(file, 1).next(NOW, false)).hasMessage(file + " is not a directory");
     }
 
     private static List<Path> list(Path directory) throws IOException {

@@ -54,7 +54,7 @@ class BackupPruneCommandTest {
         assertThat(run("backup", "prune", "--keep", "1", "--data-dir", folder.toString()))
                 .isZero();
         assertThat(names(backups)).containsExactly("by-hand.db", prefix + "3-000000.db", prefix + "4-000000.db");
-        assertThat(err.toString()).contains(damaged + " is left: its content was changed");
+        assertThat(err.toString()).contains("skipped " + damaged + ": checksum mismatch");
 
         assertThat(run("backup", "prune", "--keep", "1", "--all", backups.toString()))
                 .isZero();

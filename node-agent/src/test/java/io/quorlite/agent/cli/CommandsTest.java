@@ -51,15 +51,15 @@ class CommandsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
-            3 | status                                  | The node agent does not run here
+            3 | status                                  | The node agent is not running on this host
             3 | members                                 | Start it with: node-agent start
-            3 | add-node                                | The node agent does not run here
-            3 | leave --yes                             | The node agent does not run here
-            2 | remove-node n2                          | Nobody is there to ask: say --yes
-            2 | start                                   | There is no node in
-            2 | status --endpoint http://10.0.0.1:2382  | plain http is not served
-            7 | status --endpoint https://127.0.0.1:1   | needs a certificate: there is no
-            2 | join                                    | join needs the token that 'node-agent add-node' prints
+            3 | add-node                                | The node agent is not running on this host
+            3 | leave --yes                             | The node agent is not running on this host
+            2 | remove-node n2                          | without a terminal; add --yes to confirm
+            2 | start                                   | No node found in
+            2 | status --endpoint http://10.0.0.1:2382  | plain HTTP is not supported
+            7 | status --endpoint https://127.0.0.1:1   | requires TLS certificates, but
+            2 | join                                    | join requires a token or --token-file. To create a token
             6 | join nat1_AAAA                          | oken
             6 | token inspect nonsense                  | oken
             2 | weight n1 heavy                         | 'heavy' is not an int
@@ -70,18 +70,18 @@ class CommandsTest {
             2 | backup creat                            | Did you mean: node-agent backup create?
             2 | backup prun                             | See: node-agent backup --help
             2 | snapshot                                | Did you mean: node-agent backup create?
-            3 | backup create                           | The node agent does not run here
-            3 | kv get a                                | The node agent does not run here
+            3 | backup create                           | The node agent is not running on this host
+            3 | kv get a                                | The node agent is not running on this host
             2 | snapshoot                               | See: node-agent --help
             2 | resett                                  | See: node-agent --help
             2 | stpo                                    | See: node-agent --help
             2 | token revok                             | See: node-agent token --help
-            2 | init --name узел                        | a name has 1 to 64 letters
-            2 | run --name узел                         | a name has 1 to 64 letters
+            2 | init --name узел                        | must consist of 1 to 64 ASCII letters
+            2 | run --name узел                         | must consist of 1 to 64 ASCII letters
             2 | init --advertise 127.0.0.999            | --advertise: '127.0.0.999' is neither an IP address nor
-            3 | member list                             | 'member list' is 'node-agent members' here
-            3 | endpoint status                         | 'endpoint status' is 'node-agent status' here
-            2 | etcd leave me                           | 'etcd leave' is 'node-agent leave' here
+            3 | member list                             | 'member list' is an alias for 'node-agent members'
+            3 | endpoint status                         | 'endpoint status' is an alias for 'node-agent status'
+            2 | etcd leave me                           | 'etcd leave' is an alias for 'node-agent leave'
             """)
     void failsWithExitCodeAndMessage(int exitCode, String line, String words) {
         String[] arguments = (line + " --data-dir " + folder.resolve("none")).split("\\s+");
@@ -94,7 +94,7 @@ class CommandsTest {
 
     /** Such an address is valid behind NAT, or in a container whose name resolves only once it runs. */
     @ParameterizedTest
-    @CsvSource({"192.0.2.7, 192.0.2.7 is no address of this host", "no-such-host.invalid, no address is known for"})
+    @CsvSource({"192.0.2.7, 192.0.2.7 is not an address of this host", "no-such-host.invalid, cannot resolve"})
     void warnsOfNonLocalAdvertiseAddressButAcceptsIt(String address, String doubt) throws Exception {
         Path none = folder.resolve("none");
 
@@ -124,7 +124,7 @@ class CommandsTest {
 
         CommandLine all = CommandLines.create(Map.of());
         assertThat(out.toString().lines())
-                .contains("## restore", "## backup create", "## Options of all commands")
+                .contains("## restore", "## backup create", "## Global options")
                 .containsAll(all.getSubcommands().entrySet().stream()
                         .filter(sub ->
                                 !sub.getValue().getCommandSpec().usageMessage().hidden())
@@ -184,7 +184,7 @@ class CommandsTest {
                 .isEqualTo(9);
 
         assertThat(err.toString())
-                .contains("is a member of that cluster already", "Start it: node-agent start --data-dir " + folder)
+                .contains("is already a member of that cluster", "Start it: node-agent start --data-dir " + folder)
                 .doesNotContain("--reset");
     }
 
@@ -207,8 +207,8 @@ class CommandsTest {
     /** The host crashed after the old data had been moved aside. */
     @ParameterizedTest
     @CsvSource({
-        "init, 9, There is a node in",
-        "join 127.0.0.1:1/000000.AAAAAAAAAAAAAAAAAAAAAA/sha256:" + NO_PIN + ", 9, Node has data of cluster",
+        "init, 9, A node already exists in",
+        "join 127.0.0.1:1/000000.AAAAAAAAAAAAAAAAAAAAAA/sha256:" + NO_PIN + ", 9, contains data of cluster",
         "run, 2, nmae"
     })
     void interruptedRestoreIsNotTreatedAsEmptyDirectory(String line, int exitCode, String words) throws Exception {
@@ -266,8 +266,8 @@ class CommandsTest {
 
         assertThat(exitCode).as(err.toString()).isEqualTo(9);
         assertThat(err.toString())
-                .contains("Node has data of cluster 9d00-1122. Refusing to join. Use --reset to move it to " + folder
-                        + ".old-<timestamp>");
+                .contains("Refused to join: the data directory contains data of cluster 9d00-1122."
+                        + " Use --reset to move it to " + folder + ".old-<timestamp>");
         assertThat(folder).isDirectoryContaining(path -> path.endsWith("identity"));
         assertThat(Files.list(folder)).hasSize(1);
     }
@@ -293,7 +293,7 @@ class CommandsTest {
 
         assertThat(run(Map.of(), "init", "--data-dir", folder.toString())).isEqualTo(9);
 
-        assertThat(err.toString()).contains("There is a node in " + folder + " already.");
+        assertThat(err.toString()).contains("A node already exists in " + folder + ".");
     }
 
     @Test
@@ -305,7 +305,7 @@ class CommandsTest {
         assertThat(run(Map.of(), "init", "--ca-cert", "none", "--data-dir", folder.toString()))
                 .isEqualTo(5);
 
-        assertThat(err.toString()).contains("is 4711's");
+        assertThat(err.toString()).contains("is owned by user 4711");
         assertThat(folder.toFile().list()).containsExactly("identity");
     }
 
@@ -432,7 +432,7 @@ class CommandsTest {
                     .isEqualTo(1);
 
             assertThat(err.toString())
-                    .contains("port " + taken.getLocalPort() + " is not free on 127.0.0.1")
+                    .contains("port " + taken.getLocalPort() + " is not available on 127.0.0.1")
                     .contains("process " + ProcessHandle.current().pid(), "--listen-client HOST:PORT");
             assertThat(folder.resolve("data")).doesNotExist();
         }
@@ -486,9 +486,9 @@ class CommandsTest {
         assertThat(run(Map.of(), "completion", "fish")).isZero();
 
         assertThat(out.toString())
-                .contains("-n '__fish_use_subcommand' -a join -d 'Joins the cluster that gave the token")
+                .contains("-n '__fish_use_subcommand' -a join -d 'Joins this host to the cluster that issued the token")
                 .contains("-n '__fish_seen_subcommand_from certs' -a rotate-ca")
-                .contains("-n '__fish_seen_subcommand_from join' -l token-file -r -F -d 'Reads the token from a file")
+                .contains("-n '__fish_seen_subcommand_from join' -l token-file -r -F -d 'Read the token from a file")
                 .doesNotContain("warm-up");
         assertThat(out.toString().lines().filter(line -> !line.startsWith("#")))
                 .allMatch(line -> line.isEmpty() || line.startsWith("complete -c node-agent "));

@@ -56,11 +56,11 @@ class DecryptedFileTest {
         assertThat(verify(encrypted)).isEqualTo(2);
         assertThat(err.toString()).contains("is encrypted", "Add --passphrase-file FILE.");
         assertThat(verify(encrypted, wrong)).isEqualTo(6);
-        assertThat(err.toString()).contains("was encrypted with another passphrase");
+        assertThat(err.toString()).contains("Cannot decrypt", "the passphrase in " + wrong + " is wrong");
         assertThat(verify(encrypted, shorter)).isEqualTo(2);
         assertThat(err.toString()).contains("one line of at least 12 characters");
         assertThat(verify(encrypted, folder.resolve("none"))).isEqualTo(2);
-        assertThat(err.toString()).contains("There is no file");
+        assertThat(err.toString()).contains(folder.resolve("none") + " does not exist");
         assertThat(verify(encrypted, right)).isZero();
 
         assertThat(files).isDirectoryContaining(file -> file.equals(encrypted));

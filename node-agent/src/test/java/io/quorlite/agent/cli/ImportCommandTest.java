@@ -111,7 +111,7 @@ class ImportCommandTest {
 
         assertThat(load(folder.resolve("typo.db"))).isEqualTo(2);
 
-        assertThat(err.toString()).contains("There is no file").doesNotContain("sql drop");
+        assertThat(err.toString()).contains("typo.db does not exist").doesNotContain("sql drop");
         assertThat(rows()).isOne();
     }
 
@@ -124,7 +124,7 @@ class ImportCommandTest {
 
         assertThat(load(file)).isEqualTo(2);
 
-        assertThat(err.toString()).contains("Row 1 of the table u", "What was copied is still there", "sql drop app");
+        assertThat(err.toString()).contains("Row 1 of table u", "partly imported database was kept", "sql drop app");
         assertThat(rows()).isOne();
     }
 }

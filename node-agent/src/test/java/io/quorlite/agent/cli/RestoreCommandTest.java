@@ -59,7 +59,7 @@ class RestoreCommandTest {
                     .as(err.toString())
                     .isEqualTo(ExitCode.REFUSED_UNSAFE.number());
         }
-        assertThat(err.toString()).contains("n2 at 127.0.0.1 still runs");
+        assertThat(err.toString()).contains("n2 at 127.0.0.1 is still running");
         assertThat(node.resolve("identity")).hasContent("damaged");
     }
 
@@ -103,7 +103,7 @@ class RestoreCommandTest {
 
         run("restore", encrypted.toString(), "--passphrase-file", passphrase.toString(), "--data-dir", node.toString());
 
-        assertThat(err.toString()).contains("aside and restore " + encrypted + "? Nobody is there to ask");
+        assertThat(err.toString()).contains("aside and restore " + encrypted + "? Cannot ask for confirmation");
     }
 
     /** The tests of etcd-grpc-shim cover snapshots that a real etcd saved. */
@@ -144,7 +144,7 @@ class RestoreCommandTest {
         content[content.length / 2] ^= 1;
         Files.write(snapshot, content);
         assertThat(run("backup", "verify", snapshot.toString())).isEqualTo(ExitCode.CORRUPTION.number());
-        assertThat(err.toString()).contains("renamed cannot be used: it was changed, or cut off");
+        assertThat(err.toString()).contains("renamed cannot be used: the etcd snapshot is corrupt or truncated");
     }
 
     private Path backup(Path directory) throws Exception {
@@ -255,7 +255,7 @@ class RestoreCommandTest {
 
         assertThat(run(command, "--data-dir", folder.toString())).isEqualTo(ExitCode.CONFLICT.number());
 
-        assertThat(err.toString()).contains("data directory of etcd", "etcdctl snapshot save");
+        assertThat(err.toString()).contains("is an etcd data directory", "etcdctl snapshot save");
         assertThat(folder.resolve("identity")).doesNotExist();
     }
 }

@@ -24,27 +24,27 @@ class RunOptionsTest {
             5 | run --listen-client [::]:2379 | is not a loopback address
             5 | run --name n1 --initial-cluster n1=10.0.0.1:2380,n2=10.0.0.2:2380 | Refused: --listen-peer 10.0.0.1:2380
             2 | run --listen-client nonsense | --listen-client: not a host:port address: 'nonsense'
-            2 | run --listen-client 127.0.0.1:99999 | --listen-client: not an address
-            2 | run --listen-client https://127.0.0.1:2379 | plain text on loopback addresses only
+            2 | run --listen-client 127.0.0.1:99999 | --listen-client: invalid peer address
+            2 | run --listen-client https://127.0.0.1:2379 | serves only plaintext, on loopback addresses
             2 | run --name n1 --initial-cluster n2=127.0.0.1:2380,n3=127.0.0.1:2381 | --name n1 is not in --initial-cluster
-            2 | run --name n1 --initial-cluster n1=127.0.0.1:2380,n2=127.0.0.1:2380 | the same member or the same address
+            2 | run --name n1 --initial-cluster n1=127.0.0.1:2380,n2=127.0.0.1:2380 | the same name or the same address
             2 | run --name n1 --initial-cluster n1 | 'n1' is not name=host:port
-            2 | run --election-timeout 10 | --election-timeout: 50 to 50000 milliseconds
-            2 | run --watch-progress-notify-interval 99ms | --watch-progress-notify-interval: 100ms to 1d, not 99ms
-            2 | run --watch-progress-notify-interval 2d | --watch-progress-notify-interval: 100ms to 1d
-            2 | run --cors ui.example.org | --cors: an origin such as https://ui.example.org, or *, not 'ui.example.org'
-            2 | run --max-request-bytes 11MiB | --max-request-bytes: 64KiB to 10MiB, not 11MiB
-            2 | run --max-txn-ops 0 | --max-txn-ops: at least 1
-            2 | run --auto-compaction-mode often | --auto-compaction-mode: periodic or revision, not 'often'
-            2 | run --auto-compaction-retention 400d | --auto-compaction-retention: 1s to 366d
-            2 | run --auth-token jwt,sign-method=RS256 | --auth-token: RS256 needs a private key, or a public one
+            2 | run --election-timeout 10 | --election-timeout: must be 50 to 50000 milliseconds
+            2 | run --watch-progress-notify-interval 99ms | --watch-progress-notify-interval: must be 100ms to 1d, not 99ms
+            2 | run --watch-progress-notify-interval 2d | --watch-progress-notify-interval: must be 100ms to 1d
+            2 | run --cors ui.example.org | --cors: must be an origin such as https://ui.example.org, or *, not 'ui.example.org'
+            2 | run --max-request-bytes 11MiB | --max-request-bytes: must be 64KiB to 10MiB, not 11MiB
+            2 | run --max-txn-ops 0 | --max-txn-ops: must be at least 1
+            2 | run --auto-compaction-mode often | --auto-compaction-mode: must be periodic or revision, not 'often'
+            2 | run --auto-compaction-retention 400d | --auto-compaction-retention: must be 1s to 366d
+            2 | run --auth-token jwt,sign-method=RS256 | --auth-token: RS256 needs a private key to sign tokens, or a public key
             2 | run --auth-token jwt,sign-method=HS256,priv-key=none.pem | the key file none.pem cannot be read
-            2 | run --quota-backend-bytes=8589934592 | that is etcd's: use --quota SIZE
-            2 | run --heartbeat-interval 100 | that is etcd's: there are five heartbeats in an --election-timeout
+            2 | run --quota-backend-bytes=8589934592 | that is an etcd setting; in Quorlite, use --quota SIZE
+            2 | run --heartbeat-interval 100 | that is an etcd setting; in Quorlite, the heartbeat interval is one fifth of --election-timeout
             2 | run --quota much | --quota: 'much' is not a size such as 8GiB
             2 | run --quota 0 | --quota: '0' is out of range
-            2 | run --snapshot-entries 1 | --snapshot-entries: at least 10
-            2 | run --log-tail-entries -1 | --log-tail-entries: not negative
+            2 | run --snapshot-entries 1 | --snapshot-entries: must be at least 10
+            2 | run --log-tail-entries -1 | --log-tail-entries: must not be negative
             2 | run --lisen-client 127.0.0.1:1 | Unknown options
             2 | rn | Unmatched argument
             """)

@@ -76,9 +76,9 @@ class SqlCommandTest {
 
         assertThat(out).hasToString(FOUND);
         assertThat(err.toString())
-                .contains("The node does not run.")
+                .contains("The node is not running.")
                 .contains("up to revision 3")
-                .doesNotContain("Its log");
+                .doesNotContain("Raft log");
         try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve("data")))) {
             assertThat(store.revision()).isEqualTo(3);
             assertThat(sql("--data-dir", folder.resolve("data"), "--stopped", "-c", KEYS))
@@ -101,7 +101,7 @@ class SqlCommandTest {
                 .as(err.toString())
                 .isZero();
 
-        assertThat(err.toString()).contains("up to revision 3").contains("Its log has up to ");
+        assertThat(err.toString()).contains("up to revision 3").contains("Raft log has up to ");
     }
 
     @Test
@@ -152,7 +152,7 @@ class SqlCommandTest {
             assertThat(typed("sql", "-c", "SELECT 1", "--timeout", "1s", "--data-dir", directory))
                     .isEqualTo(3);
         }
-        assertThat(err.toString()).contains("no answer in 1 s");
+        assertThat(err.toString()).contains("no response within 1 s");
     }
 
     private int typed(String... words) {
@@ -169,7 +169,7 @@ class SqlCommandTest {
                     .isEqualTo(3);
         }
         assertThat(typed("sql", "--database", "list", "shop")).isEqualTo(2);
-        assertThat(err.toString()).contains("Name one database: shop, or list");
+        assertThat(err.toString()).contains("Specify only one database, not both shop and list");
     }
 
     @Test

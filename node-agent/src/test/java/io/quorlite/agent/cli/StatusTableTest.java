@@ -128,7 +128,7 @@ class StatusTableTest {
                 "losing one more node stops writes. Start n3, or replace it: node-agent remove-node n3");
 
         assertThat(StatusTable.of(cluster, false, NOW, Colours.OFF)).isEqualTo("""
-                CLUSTER c1f2-77aa   HA no (2 of 3 voters answer, tolerates 0 failures)
+                CLUSTER c1f2-77aa   HA no (2 of 3 voters respond, tolerates 0 failures)
                 revision 48213   db 1.2 GB of 8.0 GB   last backup 2 h ago
                 NODE  ROLE            STATE    ADDRESS         LAG  DB      CERT
                 n1 *  voter (leader)  healthy  10.0.0.11:2380  0    1.2 GB  364 d
@@ -143,7 +143,7 @@ class StatusTableTest {
     void listsOnlyUnhealthyDatabasesIfThereAreMany() {
         List<DatabaseSummary> databases = new ArrayList<>();
         databases.add(new DatabaseSummary("app", 2_000_000, 3, "healthy", ""));
-        databases.add(new DatabaseSummary("other", 8_192, 0, "degraded", "n2 takes another node's copy"));
+        databases.add(new DatabaseSummary("other", 8_192, 0, "degraded", "n2 needs a snapshot from another node"));
         List<MemberStatus> members = List.of(voter(1, true));
 
         assertThat(StatusTable.of(cluster(0, members, List.of(), null, databases), false, NOW, Colours.OFF))
@@ -151,14 +151,14 @@ class StatusTableTest {
 
                         SQL DATABASE  SIZE    LAG  STATE
                         app           2.0 MB  3    healthy
-                        other         8 kB    0    degraded: n2 takes another node's copy
+                        other         8 kB    0    degraded: n2 needs a snapshot from another node
                         """);
 
         for (int i = 0; i < 10; i++) {
             databases.add(new DatabaseSummary("more" + i, 8_192, 0, "healthy", ""));
         }
         assertThat(StatusTable.of(cluster(0, members, List.of(), null, databases), false, NOW, Colours.OFF))
-                .contains("other ", "12 in all")
+                .contains("other ", "12 total")
                 .doesNotContain("more1", "app");
     }
 
@@ -173,7 +173,7 @@ class StatusTableTest {
 
                         SQL DATABASE  SIZE              LAG  STATE
                         app           2.0 MB            0    healthy
-                        1 in all      1.9 MB of 5.0 MB
+                        1 total       1.9 MB of 5.0 MB
                         """);
     }
 

@@ -91,10 +91,10 @@ class ConfigurationTest {
         assertThatThrownBy(() -> load(Map.of(), Map.of())).hasMessageContaining("unknown key 'backups'");
 
         write("config.yaml", "apiVersion: node-agent/v2");
-        assertThatThrownBy(() -> load(Map.of(), Map.of())).hasMessageContaining("this version reads 'node-agent/v1'");
+        assertThatThrownBy(() -> load(Map.of(), Map.of())).hasMessageContaining("must be 'node-agent/v1'");
 
         write("config.yaml", "- just", "- a list");
-        assertThatThrownBy(() -> load(Map.of(), Map.of())).hasMessageContaining("must be keys and values");
+        assertThatThrownBy(() -> load(Map.of(), Map.of())).hasMessageContaining("must be a YAML mapping of keys to values");
 
         write("config.yaml", "name: [open");
         assertThatThrownBy(() -> load(Map.of(), Map.of())).hasMessageContaining("is not valid YAML");
@@ -106,7 +106,8 @@ class ConfigurationTest {
         write("config.yaml", "quota-backend-bytes: 8589934592");
 
         assertThatThrownBy(() -> load(Map.of(), Map.of()))
-                .hasMessage(file + ": unknown key 'quota-backend-bytes'; that is etcd's: use --quota SIZE");
+                .hasMessage(file + ": unknown key 'quota-backend-bytes'; that is an etcd setting; in Quorlite,"
+                        + " use --quota SIZE");
     }
 
     @Test
@@ -114,10 +115,10 @@ class ConfigurationTest {
         write("config.yaml", "raft: {snapshotEntries: many}");
 
         assertThatThrownBy(() -> load(Map.of(), Map.of()).number(Key.SNAPSHOT_ENTRIES, 10))
-                .hasMessage(file + ": raft.snapshotEntries: 'many' is not a whole number");
+                .hasMessage(file + ": raft.snapshotEntries: 'many' is not an integer");
         assertThatThrownBy(() -> load(Map.of(), Map.of("NODE_AGENT_SNAPSHOT_ENTRIES", "3"))
                         .number(Key.SNAPSHOT_ENTRIES, 10))
-                .hasMessage("NODE_AGENT_SNAPSHOT_ENTRIES: at least 10, not 3");
+                .hasMessage("NODE_AGENT_SNAPSHOT_ENTRIES: must be at least 10, not 3");
     }
 
     @Test
@@ -202,7 +203,8 @@ class ConfigurationTest {
     void rejectsAmbiguousSizeUnit() {
         assertThatThrownBy(() -> Sizes.parse("--quota", "8GB"))
                 .hasMessage(
-                        "--quota: '8GB' may count in 1000s or in 1024s; write 8GiB for 1024s, or the number of bytes");
+                        "--quota: '8GB' is ambiguous (powers of 1000 or of 1024); use 8GiB for powers of 1024,"
+                                + " or a number of bytes");
     }
 
     /** Covers the encodings that common editors save files in. */
@@ -230,7 +232,7 @@ class ConfigurationTest {
         Files.write(file, "name: n1\ncluster: {failureDomain: Köln}\n".getBytes(StandardCharsets.ISO_8859_1));
 
         assertThatThrownBy(() -> load(Map.of(), Map.of()))
-                .hasMessage(file + ", line 2: what begins with 'öln}' is not UTF-8.");
+                .hasMessage(file + ", line 2: the text starting at 'öln}' is not valid UTF-8.");
     }
 
     @Test

@@ -123,14 +123,14 @@ class CopierTest {
             Copier copier = new Copier(source, target);
             assertThatThrownBy(() -> copier.copy(SILENT))
                     .isInstanceOf(Refusal.class)
-                    .hasMessageContaining("has keys already, 1 in all, such as b");
+                    .hasMessageContaining("already has keys (1 in total, such as b");
             assertThat(to.stored()).hasSize(1);
 
             to.delete("b");
             copier.copy(SILENT);
             to.put("a", "changed too early");
             assertThat(copier.compare(SILENT).wrong()).hasToString("a");
-            assertThatThrownBy(() -> copier.copy(SILENT)).hasMessageContaining("Somebody else has written a to");
+            assertThatThrownBy(() -> copier.copy(SILENT)).hasMessageContaining("Another client wrote key a to");
             assertThat(to.stored().values()).extracting(KeyValue::value).contains(Bytes.utf8("changed too early"));
         }
     }
@@ -176,7 +176,7 @@ class CopierTest {
             assertThat(copier.compare(SILENT).isEqual()).isTrue();
             copier.finish();
             assertThatThrownBy(() -> copier.copy(SILENT))
-                    .hasMessageContaining("has keys already, 1 in all, such as /a/1");
+                    .hasMessageContaining("already has keys (1 in total, such as /a/1");
         }
         assertThat(to.stored().values())
                 .extracting(KeyValue::value)
@@ -194,8 +194,8 @@ class CopierTest {
             one.put(new Entry(ByteString.copyFromUtf8("b"), ByteString.EMPTY, 0, 1));
             one.flush();
             other.put(new Entry(ByteString.copyFromUtf8("c"), ByteString.EMPTY, 0, 1));
-            assertThatThrownBy(other::flush).hasMessageContaining("at the same time");
-            assertThatThrownBy(other::finish).hasMessageContaining("at the same time");
+            assertThatThrownBy(other::flush).hasMessageContaining("is in progress, so this copy has stopped");
+            assertThatThrownBy(other::finish).hasMessageContaining("is in progress, so this copy has stopped");
         }
     }
 

@@ -90,7 +90,7 @@ class KineEndpointTest {
     void rejectsKineAsTarget() {
         assertThatThrownBy(() -> Target.empty(EtcdConnection.open(address(), NONE), Bytes.EMPTY))
                 .isInstanceOf(Refusal.class)
-                .hasMessageContaining("it takes an etcd");
+                .hasMessageContaining("the target must be etcd");
     }
 
     private String address() {

@@ -109,7 +109,7 @@ class KineFileTest {
         }
         for (Path file : List.of(text, other)) {
             assertThatThrownBy(() -> Sources.open(file.toString(), Bytes.EMPTY, NONE))
-                    .hasMessageContaining("is neither a snapshot file of etcd");
+                    .hasMessageContaining("is neither an etcd snapshot file");
         }
         assertThatThrownBy(() -> Sources.open(folder.toString(), Bytes.EMPTY, NONE))
                 .hasMessageContaining("is a directory");

@@ -117,7 +117,7 @@ class TransferTest {
         assertThat(value("INSERT INTO customer(name) VALUES ('new') RETURNING id"))
                 .isEqualTo("5001");
         assertThat(value("SELECT name FROM customer WHERE id = 5001")).isEqualTo("new!");
-        assertThatThrownBy(this::move).hasMessageContaining("already; nothing was changed");
+        assertThatThrownBy(this::move).hasMessageContaining("is not empty: it already contains");
         try (var left = Files.list(folder)) {
             assertThat(left).hasSize(2);
         }
@@ -152,9 +152,9 @@ class TransferTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "CREATE TABLE a(x REFERENCES b(y));\\nCREATE TABLE b(y PRIMARY KEY);\\nINSERT INTO a VALUES (1) | refer to rows which are not there",
-                "CREATE TABLE a(x);\\nINSERT INTO a VALUES (1), (zeroblob(8100000)) | Row 2 of the table a has 8100018 bytes",
-                "CREATE VIRTUAL TABLE a USING fts5(x, content='') | indexes texts that it does not keep"
+                "CREATE TABLE a(x REFERENCES b(y));\\nCREATE TABLE b(y PRIMARY KEY);\\nINSERT INTO a VALUES (1) | reference rows that do not exist",
+                "CREATE TABLE a(x);\\nINSERT INTO a VALUES (1), (zeroblob(8100000)) | Row 2 of table a is too large: 8100018 bytes",
+                "CREATE VIRTUAL TABLE a USING fts5(x, content='') | does not store the indexed text"
             })
     void reportsContentThatCannotBeImported(String script, String message) throws Exception {
         write(script.replace("\\n", "\n"));
@@ -183,7 +183,7 @@ class TransferTest {
             assertThat(left).hasSize(2);
         }
         assertThatThrownBy(() -> SqliteFile.open(file, bytes -> bytes < 10_000_000))
-                .hasMessageContaining("would fill the disk");
+                .hasMessageContaining("Not enough free disk space");
     }
 
     @Test
@@ -204,7 +204,7 @@ class TransferTest {
                 Transfer transfer = new Transfer(source, target, UNHEARD)) {
             transfer.copy();
             value("UPDATE a SET x = 2.0 WHERE x = 2 RETURNING x");
-            assertThatThrownBy(transfer::compare).hasMessageContaining("from row 2 on");
+            assertThatThrownBy(transfer::compare).hasMessageContaining("at row 2.");
         }
         Files.writeString(file, "no database, but a text that is long enough to be taken for one");
         assertThatThrownBy(() -> SqliteFile.open(file, bytes -> true)).hasMessageContaining("cannot be read");

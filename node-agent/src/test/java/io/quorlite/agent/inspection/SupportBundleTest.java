@@ -52,23 +52,23 @@ class SupportBundleTest {
         assertThat(folder.resolve("b/empty.txt")).isEmptyFile();
         assertThat(folder.resolve("b/README.txt"))
                 .content()
-                .contains("2026-12-22T21:00:00Z", "long.txt\n", "status.json is missing: it does not run\n");
+                .contains("2026-12-22T21:00:00Z", "long.txt\n", "status.json could not be collected: it does not run\n");
     }
 
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
             value = {
-                "join nat1_AEGxy-_7Qk now|join [left out] now",
-                "join n1:2382/k3x9q2.c2VjcmV0-_/sha256:3f1c now|join n1:2382/k3x9q2.[left out]/sha256:3f1c now",
-                "-----BEGIN EC PRIVATE KEY-----\\nMHcCAQ+/=\\n-----END EC PRIVATE KEY----- x|[left out] x",
-                "-----BEGIN PRIVATE KEY-----MHcCAQ|[left out]",
-                "PASSWORD=hunter2 user=me|PASSWORD=[left out] user=me",
-                "{\"secret\": \"a b\", \"n\": 1}|{\"secret\": \"[left out]\", \"n\": 1}",
-                "{\"message\":\"{\\\"password\\\":\\\"a b\\\"}\"}|{\"message\":\"{\\\"password\\\":[left out]}\"}",
-                "Authorization: Bearer abc.d-e x|Authorization: [left out] x",
-                "etcdctl --password hunter2 get a|etcdctl --password [left out] get a",
-                "at http://me:hunter2@host:4318/|at http://me:[left out]@host:4318/",
+                "join nat1_AEGxy-_7Qk now|join [redacted] now",
+                "join n1:2382/k3x9q2.c2VjcmV0-_/sha256:3f1c now|join n1:2382/k3x9q2.[redacted]/sha256:3f1c now",
+                "-----BEGIN EC PRIVATE KEY-----\\nMHcCAQ+/=\\n-----END EC PRIVATE KEY----- x|[redacted] x",
+                "-----BEGIN PRIVATE KEY-----MHcCAQ|[redacted]",
+                "PASSWORD=hunter2 user=me|PASSWORD=[redacted] user=me",
+                "{\"secret\": \"a b\", \"n\": 1}|{\"secret\": \"[redacted]\", \"n\": 1}",
+                "{\"message\":\"{\\\"password\\\":\\\"a b\\\"}\"}|{\"message\":\"{\\\"password\\\":[redacted]}\"}",
+                "Authorization: Bearer abc.d-e x|Authorization: [redacted] x",
+                "etcdctl --password hunter2 get a|etcdctl --password [redacted] get a",
+                "at http://me:hunter2@host:4318/|at http://me:[redacted]@host:4318/",
                 "restore --passphrase-file pass|restore --passphrase-file pass",
                 "no secrets: all is well|no secrets: all is well"
             })

@@ -143,7 +143,7 @@ class AdmissionsTest {
         refused(
                 () -> n2.join(cluster.token()),
                 ExitCode.VERSION_SKEW,
-                "cluster of version 1.4: it was upgraded for good");
+                "cluster of version 1.4: the cluster's upgrade has been finalized");
 
         cluster.version("1.3");
         cluster.records.commit(SystemTxn.put("version/call", Bytes.utf8("7"))).join();
@@ -153,7 +153,7 @@ class AdmissionsTest {
                 .isEmpty();
 
         n2.version = "1.5.0";
-        refused(() -> n2.join(cluster.token()), ExitCode.VERSION_SKEW, "cluster of version 1.3: its upgrade is not");
+        refused(() -> n2.join(cluster.token()), ExitCode.VERSION_SKEW, "cluster of version 1.3: the cluster's upgrade has not been finalized");
     }
 
     @Test
@@ -188,12 +188,12 @@ class AdmissionsTest {
 
         refused(() -> n2.join(used), ExitCode.TOKEN, "was already used by n9 (10.0.0.12) at ");
         refused(() -> n2.join(revoked), ExitCode.TOKEN, "Token " + revoked.id() + " was revoked at ");
-        refused(() -> n2.join(forged), ExitCode.TOKEN, "no token " + expired.id() + " with that secret");
+        refused(() -> n2.join(forged), ExitCode.TOKEN, "token " + expired.id() + " is unknown to this cluster, or its secret is wrong");
         cluster.now.pass(Duration.ofMinutes(74));
         refused(
                 () -> n2.join(expired),
                 ExitCode.TOKEN,
-                "Token " + expired.id() + " expired 14 min ago. Create a new one on a member: node-agent add-node");
+                "Token " + expired.id() + " expired 14 min ago. Create a new one: [on a member] node-agent add-node");
     }
 
     @Test
@@ -203,7 +203,7 @@ class AdmissionsTest {
         refused(
                 () -> cluster.newcomer("n2", "10.0.0.12:2380").join(token),
                 ExitCode.TOKEN,
-                "is for a node with the name n7, not n2");
+                "is restricted to the node name n7, but this node is named n2");
         assertThat(cluster.newcomer("n7", "10.0.0.17:2380").join(token)).isNotNull();
     }
 
@@ -228,7 +228,7 @@ class AdmissionsTest {
         assertThat(limit.isExceeded("a", 1_000_000_000)).isFalse();
         assertThat(limit.isExceeded("b", 0)).isFalse();
         Newcomer n2 = cluster.newcomer("n2", "10.0.0.12:2380");
-        refused(() -> n2.join(wrong), ExitCode.TOKEN, "no token");
+        refused(() -> n2.join(wrong), ExitCode.TOKEN, "its secret is wrong");
     }
 
     @Test
@@ -297,14 +297,14 @@ class AdmissionsTest {
         JoinToken token = cluster.token();
         cluster.leaderId = 0x12;
 
-        refused(() -> cluster.newcomer("n2", "10.0.0.12:2380").join(token), ExitCode.NO_LEADER, "does not lead");
+        refused(() -> cluster.newcomer("n2", "10.0.0.12:2380").join(token), ExitCode.NO_LEADER, "is not the leader");
     }
 
     @Test
     void rejectsMalformedRequest() {
         JoinToken token = cluster.token();
-        refused(() -> cluster.newcomer("n 2", "10.0.0.12:2380").join(token), ExitCode.USAGE, "not well formed: name");
-        refused(() -> cluster.newcomer("n2", "10.0.0.12").join(token), ExitCode.USAGE, "not well formed");
+        refused(() -> cluster.newcomer("n 2", "10.0.0.12:2380").join(token), ExitCode.USAGE, "is malformed: name");
+        refused(() -> cluster.newcomer("n2", "10.0.0.12").join(token), ExitCode.USAGE, "is malformed");
         refused(
                 () -> cluster.admissions.admit(
                         new JoinRequest(null, null, null, null, null, null, null, null, null, 0, 0, 0, 0), "10.0.0.12"),

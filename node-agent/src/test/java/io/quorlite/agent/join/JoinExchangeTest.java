@@ -112,8 +112,8 @@ class JoinExchangeTest {
         refused(
                 () -> exchange(token).ask(at -> n2.request(token), TIMEOUT),
                 ExitCode.IDENTITY,
-                intruder.address() + " presented CA " + other.authority.pin().brief() + ", the token expects "
-                        + token.pins().get(0).brief() + ". Someone may be intercepting");
+                intruder.address() + " presented CA " + other.authority.pin().brief() + ", but the token expects "
+                        + token.pins().get(0).brief() + ". The connection may have been intercepted");
         assertThat(reached).isEmpty();
         assertThat(intruder.requests).isEmpty();
     }
@@ -145,8 +145,8 @@ class JoinExchangeTest {
                 Instant.now());
         Credentials neighbour = new Credentials(keys.getPrivate(), List.of(elsewhere, authority.certificate()));
 
-        refusedBeforeAWord(TestPki.printer(authority), "CN=printer, which is no node of a cluster");
-        refusedBeforeAWord(neighbour, "of a node of cluster 000000000000004d");
+        refusedBeforeAWord(TestPki.printer(authority), "CN=printer, which is not a cluster node");
+        refusedBeforeAWord(neighbour, "belongs to a node of cluster 000000000000004d");
     }
 
     private void refusedBeforeAWord(Credentials shown, String problem) throws Exception {
@@ -264,7 +264,7 @@ class JoinExchangeTest {
             refusal = catchThrowableOfType(Refusal.class, () -> exchange(token).ask(at -> n2.request(token), given));
         } while (reached.isEmpty() && time.compareTo(TIMEOUT) < 0);
 
-        assertThat(refusal).hasMessageContaining("it may have let this node in");
+        assertThat(refusal).hasMessageContaining("may already have been admitted");
         assertThat(refusal.exitCode()).isEqualTo(ExitCode.TIMEOUT);
     }
 
@@ -279,7 +279,7 @@ class JoinExchangeTest {
         refused(
                 () -> ahead.ask(at -> n2.request(token), TIMEOUT),
                 ExitCode.PREFLIGHT,
-                "The clock of this host is 2 d ahead of the cluster's");
+                "This host's clock is 2 d ahead of the cluster's");
     }
 
     @Test

@@ -76,7 +76,7 @@ final class BackgroundTest {
 
         assertThatThrownBy(() -> DirectoryOwner.require(folder))
                 .isInstanceOf(Refusal.class)
-                .hasMessageContaining("4711's");
+                .hasMessageContaining("is owned by user 4711");
     }
 
     /** Output of earlier starts is omitted, and for a known error only the final message is shown. */
@@ -85,12 +85,12 @@ final class BackgroundTest {
         Files.writeString(folder.log(), "2026-01-01T00:00:00.000Z INFO  Node an earlier one\n");
 
         assertThat(failedStart("echo 'The node did not start: port 1 is taken.'; echo 'give another'; exit 1"))
-                .isEqualTo("The node did not start: port 1 is taken.\ngive another\nIts log: " + folder.log());
+                .isEqualTo("The node did not start: port 1 is taken.\ngive another\nLog: " + folder.log());
         assertThat(failedStart(
                         "echo '2026-01-01T00:00:00.000Z INFO  Node n1 begins'; echo 'cannot read config'; exit 2"))
-                .isEqualTo("The node did not start: cannot read config\nIts log: " + folder.log());
+                .isEqualTo("The node did not start: cannot read config\nLog: " + folder.log());
         assertThat(failedStart("echo '2026-01-01T00:00:00.000Z ERROR Node disk \\0374'; echo 'broken'; exit 1"))
-                .startsWith("The node did not start. The end of its log, ")
+                .startsWith("The node did not start. Last lines of its log (")
                 .contains("ERROR Node disk", "broken")
                 .doesNotContain("an earlier one", "port 1");
     }

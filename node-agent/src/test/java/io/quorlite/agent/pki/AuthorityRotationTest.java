@@ -298,7 +298,7 @@ class AuthorityRotationTest {
 
         assertThatThrownBy(() -> rotation.start(null, TestPki.CLUSTER, Duration.ZERO))
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessageContaining("being replaced already");
+                .hasMessageContaining("rotation is already in progress");
     }
 
     /** The removed member has the old key-encryption key and access to all later system records. */

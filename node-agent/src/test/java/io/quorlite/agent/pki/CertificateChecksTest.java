@@ -49,9 +49,9 @@ class CertificateChecksTest {
         Credentials otherCluster = pki.issue(LeafIdentity.node(5, 7, "n7"), Duration.ofDays(1), Instant.now());
 
         assertThat(peers.refusal(pki.node(7).certificate(), 8)).contains("0000000000000007", "0000000000000008");
-        assertThat(peers.refusal(otherCluster.certificate(), 7)).contains("of cluster 0000000000000005");
+        assertThat(peers.refusal(otherCluster.certificate(), 7)).contains("belongs to cluster 0000000000000005");
         assertThat(peers.refusal(pki.client().certificate(), 0)).contains("role client");
-        assertThat(peers.refusal(pki.authority.certificate(), 7)).contains("none of a quorlite node");
+        assertThat(peers.refusal(pki.authority.certificate(), 7)).contains("is not a Quorlite node certificate");
     }
 
     @Test
@@ -98,17 +98,17 @@ class CertificateChecksTest {
         Credentials newest = nodeSince(7, Duration.ofDays(400));
         Credentials notToldYet = nodeSince(7, Duration.ofDays(100));
         Credentials ofAClockAhead = nodeSince(7, Duration.ofDays(-100));
-        assertThat(peers.refusal(newest.certificate(), 7)).contains("expired at", "not known here as a member's");
+        assertThat(peers.refusal(newest.certificate(), 7)).contains("expired at", "no record of that member's certificate");
 
         told(7, newest);
 
         assertThat(peers.refusal(newest.certificate(), 7)).isNull();
         assertThat(peers.refusal(notToldYet.certificate(), 7)).isNull();
         assertThat(peers.refusal(ofAClockAhead.certificate(), 7)).isNull();
-        assertThat(peers.refusal(before.certificate(), 7)).contains("expired at", "there is a newer one");
+        assertThat(peers.refusal(before.certificate(), 7)).contains("expired at", "has a newer certificate");
         assertThat(peers.refusal(nodeSince(8, Duration.ofDays(400)).certificate(), 8))
-                .contains("not known here as a member's");
-        assertThat(peers.refusal(newest.certificate(), 8)).contains("but it says it is member");
+                .contains("no record of that member's certificate");
+        assertThat(peers.refusal(newest.certificate(), 8)).contains("but it claims to be member");
         assertThat(peers.refusal(
                         pki.issue(
                                         LeafIdentity.client(TestPki.CLUSTER, "n7"),
@@ -116,7 +116,7 @@ class CertificateChecksTest {
                                         Instant.now().minus(Duration.ofDays(400)))
                                 .certificate(),
                         7))
-                .contains("only nodes are peers");
+                .contains("peer connections require a node certificate");
     }
 
     @Test
@@ -150,10 +150,10 @@ class CertificateChecksTest {
 
         told(7, nodeSince(7, Duration.ZERO));
 
-        assertThat(peers.refusal(old.certificate(), 7)).contains("there is a newer one");
+        assertThat(peers.refusal(old.certificate(), 7)).contains("has a newer certificate");
         assertThat(peers.refusalOfStanding(old.certificate(), 7)).isNull();
         assertThat(peers(() -> Instant.now().plus(Duration.ofMinutes(61))).refusalOfStanding(old.certificate(), 7))
-                .contains("there is a newer one");
+                .contains("has a newer certificate");
     }
 
     /** Older versions published the record without the certificate's start time. */
@@ -171,7 +171,7 @@ class CertificateChecksTest {
                 .join();
 
         assertThat(peers.refusal(newest.certificate(), 7)).isNull();
-        assertThat(peers.refusal(before.certificate(), 7)).contains("there is a newer one");
+        assertThat(peers.refusal(before.certificate(), 7)).contains("has a newer certificate");
     }
 
     @Test
@@ -184,9 +184,9 @@ class CertificateChecksTest {
         assertThat(etcd.refusal(pki.client().certificate(), 0)).isNull();
         assertThat(etcd.refusal(pki.node(1).certificate(), 0)).isNull();
         assertThat(etcd.refusal(operator.certificate(), 0)).isNull();
-        assertThat(etcd.refusal(pki.authority.certificate(), 0)).contains("none of this cluster");
+        assertThat(etcd.refusal(pki.authority.certificate(), 0)).contains("does not belong to this cluster");
         assertThat(admin.refusal(operator.certificate(), 0)).isNull();
         assertThat(admin.refusal(pki.node(1).certificate(), 0)).isNull();
-        assertThat(admin.refusal(pki.client().certificate(), 0)).contains("role client is not enough");
+        assertThat(admin.refusal(pki.client().certificate(), 0)).contains("role client is not authorized");
     }
 }

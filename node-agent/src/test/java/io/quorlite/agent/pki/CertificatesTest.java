@@ -92,7 +92,7 @@ class CertificatesTest {
         byte[] forged = CertificateRequests.create(another, "n1");
         byte[] cut = Arrays.copyOf(forged, 60);
 
-        assertThatThrownBy(() -> CertificateRequests.verifiedKey(forged)).hasMessageContaining("not signed by its key");
+        assertThatThrownBy(() -> CertificateRequests.verifiedKey(forged)).hasMessageContaining("invalid signature");
         assertThatThrownBy(() -> CertificateRequests.verifiedKey(cut)).isInstanceOf(CertificateException.class);
         assertThatThrownBy(() -> CertificateRequests.verifiedKey(new byte[0])).isInstanceOf(CertificateException.class);
         assertThatThrownBy(() -> CertificateRequests.verifiedKey(new byte[9000]))
@@ -125,7 +125,7 @@ class CertificatesTest {
             assertThat(leaf.getIssuerX500Principal())
                     .isEqualTo(authority.certificate().getSubjectX500Principal());
         }
-        assertThatThrownBy(() -> load("sub.crt", "root.key")).hasMessageContaining("not that of CN=sub");
+        assertThatThrownBy(() -> load("sub.crt", "root.key")).hasMessageContaining("does not match the certificate of CN=sub");
     }
 
     @Test
@@ -135,12 +135,12 @@ class CertificatesTest {
         openssl("req -x509 -newkey rsa:1024 -nodes -keyout weak.key -out weak.crt -days 30 -subj /CN=weak");
 
         assertThatThrownBy(() -> load("leaf.crt", "leaf.key")).hasMessageContaining("not a CA certificate");
-        assertThatThrownBy(() -> load("weak.crt", "weak.key")).hasMessageContaining("too weak");
+        assertThatThrownBy(() -> load("weak.crt", "weak.key")).hasMessageContaining("weak or unsupported key");
         assertThatThrownBy(() -> ClusterAuthority.load(
                         Files.readString(folder.resolve("weak.crt")),
                         Files.readString(folder.resolve("weak.key")),
                         now.plus(Duration.ofDays(31))))
-                .hasMessageContaining("is not now");
+                .hasMessageContaining("is expired or not yet valid");
     }
 
     private ClusterAuthority load(String certificate, String key) throws IOException, CertificateException {

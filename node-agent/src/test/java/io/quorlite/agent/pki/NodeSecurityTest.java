@@ -117,7 +117,7 @@ class NodeSecurityTest {
 
         assertThatThrownBy(() -> NodeSecurity.open(directory, now).initialise(records, null, SELF, settings))
                 .isInstanceOf(CertificateException.class)
-                .hasMessageContaining("does not open the authority's key");
+                .hasMessageContaining("cannot decrypt the CA private key");
 
         assertThat(new AuthorityRecords(records).signingPin()).contains(pin);
     }
@@ -198,7 +198,7 @@ class NodeSecurityTest {
         Files.delete(folder.resolve("pki/client.key"));
         Files.delete(folder.resolve("pki/node.key"));
         assertThatThrownBy(() -> directory.credentials(CertificateRole.CLIENT))
-                .hasMessageMatching("the key .*client.key of .*client.crt is missing");
+                .hasMessageMatching("the private key .*client.key for the certificate .*client.crt is missing");
         now.pass(Duration.ofDays(300));
 
         renewal.look();
@@ -274,7 +274,7 @@ class NodeSecurityTest {
             Files.createDirectories(folder.resolve("pki/" + role.word() + ".key.next.new/in-the-way"));
         }
 
-        assertThatThrownBy(renewal::look).hasMessageContaining("no new node certificate");
+        assertThatThrownBy(renewal::look).hasMessageContaining("cannot renew the node certificate");
 
         assertThat(new AuthorityRecords(records).issued()).hasSize(issued);
         renewal.close();

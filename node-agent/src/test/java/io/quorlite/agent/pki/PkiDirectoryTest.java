@@ -88,7 +88,7 @@ class PkiDirectoryTest {
 
         assertThatThrownBy(() -> directory.credentials(CertificateRole.NODE))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("node.key is not the key of the certificate");
+                .hasMessageContaining("node.key does not match the certificate");
     }
 
     @Test

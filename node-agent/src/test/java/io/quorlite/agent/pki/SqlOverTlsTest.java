@@ -102,10 +102,10 @@ class SqlOverTlsTest {
         for (String bad : List.of(url(""), as(new TestPki().client()))) {
             SQLException failure = refused(bad);
             assertThat(failure.getSQLState()).isEqualTo("08001");
-            assertThat(failure.getMessage()).contains("check cacert, and that cert and key are of this cluster");
+            assertThat(failure.getMessage()).contains("check cacert, and that cert and key were issued by this cluster's CA");
         }
         SQLException plain = refused("jdbc:quorlite://127.0.0.1:" + server.port() + "/app");
-        assertThat(plain.getMessage()).contains("if it speaks TLS, give cacert, cert and key");
+        assertThat(plain.getMessage()).contains("if the server uses TLS, set the options cacert, cert and key");
     }
 
     @Test
@@ -127,10 +127,10 @@ class SqlOverTlsTest {
         }
         SQLException reader = refused(as(named("reader")));
         assertThat(reader.getSQLState()).isEqualTo("42501");
-        assertThat(reader.getMessage()).contains("only users with the role root");
+        assertThat(reader.getMessage()).contains("only users with the root role");
         SQLException nobody = refused(as(pki.client()));
         assertThat(nobody.getSQLState()).isEqualTo("28000");
-        assertThat(nobody.getMessage()).contains("give user and password");
+        assertThat(nobody.getMessage()).contains("set the options user and password");
         SQLException wrong = refused(as(pki.client()) + "&user=root&password=guess");
         assertThat(wrong.getSQLState()).isEqualTo("28000");
     }

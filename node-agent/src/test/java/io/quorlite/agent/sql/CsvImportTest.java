@@ -94,8 +94,8 @@ class CsvImportTest {
     @Test
     void importAboveTransactionLimitIsAtomic() throws Exception {
         transactionBytesMax = 1;
-        assertThat(load("a,b\n1,2\n3,4\n")).startsWith("2 rows into t: a, b");
-        assertThat(load("b\n5\n")).startsWith("1 row into t: b");
+        assertThat(load("a,b\n1,2\n3,4\n")).startsWith("Imported 2 rows into t: a, b");
+        assertThat(load("b\n5\n")).startsWith("Imported 1 row into t: b");
         assertThat(rows("SELECT a || b FROM t WHERE a IS NOT NULL")).containsExactly("12", "34");
         assertThatThrownBy(() -> load("a,b\n1,2\n1,2,3\n")).hasMessageContaining("has 3 cells");
         assertThat(rows("SELECT count(*) FROM t")).containsExactly("3");
@@ -122,7 +122,7 @@ class CsvImportTest {
         Path file = file(text, Charset.forName(charset), marked.equals("y") ? "\ufeff" : "");
 
         assertThat(load(file.toString(), "people"))
-                .startsWith("3 rows into people: name, age, note (" + charset + ", ");
+                .startsWith("Imported 3 rows into people: name, age, note (" + charset + ", ");
 
         assertThat(rows("SELECT name || '|' || coalesce(age, 'null') || '|' || note FROM people"))
                 .containsExactly("Ana|007|says \"hi\", twice", "Cé|null|", "Bo|1,5|=1+1");
@@ -130,13 +130,13 @@ class CsvImportTest {
 
     @Test
     void honoursExcelSeparatorLine() throws Exception {
-        assertThat(load("sep=;\r\na;b,c\r\n1;2\r\n")).isEqualTo("1 row into t: a, b,c (UTF-8, semicolons)");
+        assertThat(load("sep=;\r\na;b,c\r\n1;2\r\n")).isEqualTo("Imported 1 row into t: a, b,c (UTF-8, semicolons)");
     }
 
     @Test
     void ignoresEmptyRowsAndTrailingColumns() throws Exception {
         assertThat(load("a,b,,\n,,,\n1,2,,\n\n3\n"))
-                .isEqualTo("2 rows into t, 1 of them with fewer cells than columns: a, b (UTF-8, commas)");
+                .isEqualTo("Imported 2 rows into t, 1 of them with fewer cells than columns: a, b (UTF-8, commas)");
         assertThat(rows("SELECT a || coalesce(b, ' null') FROM t")).containsExactly("12", "3 null");
     }
 
@@ -145,10 +145,10 @@ class CsvImportTest {
             delimiter = '|',
             quoteCharacter = '~',
             value = {
-                "Report\\n\\na,b\\n1,2 | Line 3 of the file has 2 cells, and line 1 names 1 column",
-                "Report,,x\\na,b,c    | Line 1 of the file names the columns, and has no name for number 2",
-                "a,b\\n1,~2\\n3,4     | line 2 of the file: a quote (~) is opened and not closed",
-                "a,b\\n1,~2~3\\n      | line 2 of the file: there is text behind a closing quote",
+                "Report\\n\\na,b\\n1,2 | Line 3 of the CSV file has 2 cells, but line 1 defines 1 column",
+                "Report,,x\\na,b,c    | The CSV header in line 1 has no name for column 2",
+                "a,b\\n1,~2\\n3,4     | line 2 of the CSV file: unclosed quote (~)",
+                "a,b\\n1,~2~3\\n      | line 2 of the CSV file: unexpected text after a closing quote",
                 "                     | There are no rows in",
             })
     void reportsMalformedCsvAndCreatesNoTable(String text, String problem) {
@@ -175,6 +175,6 @@ class CsvImportTest {
         load("--no-header", "--skip", "1", file.toString(), "t");
 
         assertThat(rows("SELECT a || b FROM t")).containsExactly("12", "34", "56");
-        assertThatThrownBy(() -> load("a,c\n1,2\n")).hasMessageContaining("a column 'c', and t has none of that name");
+        assertThatThrownBy(() -> load("a,c\n1,2\n")).hasMessageContaining("a column 'c' that does not exist in table t");
     }
 }

@@ -168,8 +168,8 @@ class ShellTest {
             value = {
                 "SELECT 1;\\nSELEC 2;\\nSELECT 3; | line 2: near \"SELEC\": syntax error",
                 "SELECT 1;\\n.mode xml | line 2: .mode takes table, csv, json or line, not 'xml'",
-                "SELECT 1;\\n\\n.tabels | line 3: There is no command .tabels",
-                "SELECT 1;\\n.schema nope | line 2: There is no table nope",
+                "SELECT 1;\\n\\n.tabels | line 3: Unknown command .tabels",
+                "SELECT 1;\\n.schema nope | line 2: Table nope does not exist",
             })
     void scriptStopsAtFirstFailure(String script, String message) {
         StringWriter out = new StringWriter();

@@ -68,7 +68,7 @@ class JoinTokenTest {
     void reportsTokenTruncatedBeforeLengthField() {
         for (int length = JoinToken.PREFIX.length(); length < 9; length++) {
             String cut = THREE_ENDPOINTS.text().substring(0, length);
-            assertThatThrownBy(() -> JoinToken.parse(cut)).hasMessageContaining("only its beginning is there");
+            assertThatThrownBy(() -> JoinToken.parse(cut)).hasMessageContaining("cut off after the first few characters");
         }
     }
 
@@ -87,10 +87,10 @@ class JoinTokenTest {
 
     @Test
     void distinguishesLaterFormatFromOtherInvalidInput() {
-        assertThatThrownBy(() -> JoinToken.parse("nat2_AAAA")).hasMessageContaining("this version does not know");
+        assertThatThrownBy(() -> JoinToken.parse("nat2_AAAA")).hasMessageContaining("does not support the token's format");
         assertThatThrownBy(() -> JoinToken.parse("K10abc::server:x")).hasMessageContaining("not a join token");
         assertThatThrownBy(() -> JoinToken.parse(" ")).hasMessageContaining("empty");
-        assertThatThrownBy(() -> JoinToken.parse(THREE_ENDPOINTS.text() + "AA")).hasMessageContaining("longer");
+        assertThatThrownBy(() -> JoinToken.parse(THREE_ENDPOINTS.text() + "AA")).hasMessageContaining("extra characters");
     }
 
     /** Returns the token in the plain form, which can be typed by hand. */

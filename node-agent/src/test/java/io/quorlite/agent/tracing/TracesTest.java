@@ -165,7 +165,7 @@ class TracesTest {
             Collector client = new Collector(collector.address(), ORIGIN, Duration.ofSeconds(1));
 
             assertThatThrownBy(() -> client.send(List.of(new Span(TRACE, PARENT, "", PUT, 1, 2, 0))))
-                    .hasMessage("it has not answered after 1000 ms");
+                    .hasMessage("the trace collector did not respond within 1000 ms");
         }
     }
 

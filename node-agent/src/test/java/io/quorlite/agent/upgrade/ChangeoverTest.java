@@ -174,7 +174,7 @@ class ChangeoverTest {
                             assertThat(refusal.exitCode()).isEqualTo(ExitCode.CORRUPTION);
                             assertThat(refusal.code()).isEqualTo("TAKEN_BACK");
                         })
-                        .hasMessageContaining("serves again with version 0.1.0")
+                        .hasMessageContaining("is serving again with version 0.1.0")
                         .hasMessageContaining("It cannot read its data.");
             }
             if (!died) {

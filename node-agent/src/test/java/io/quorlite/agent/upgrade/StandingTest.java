@@ -63,7 +63,7 @@ class StandingTest {
                 .contains("n2 is joining");
         assertThat(Readiness.obstacle(
                         changed(well, "\"name\":\"n2\"", "\"name\":\"n2\",\"lagEntries\":\"5000\""), peer -> true))
-                .contains("n2 lacks 5000 entries of the log");
+                .contains("n2 is lagging by 5000 log entries");
         ClusterStatus plain = changed(well, "healthy", "unknown");
         assertThat(Readiness.obstacle(plain, peer -> true)).isEmpty();
         assertThat(Readiness.obstacle(plain, peer -> !peer.startsWith("10.0.0.1")))
@@ -98,11 +98,11 @@ class StandingTest {
         Requirements.goTogether(first, old, old.replacedBy(List.of("/new"), NEW, Map.of()));
         refused(
                 () -> Requirements.goTogether(first, old, old.replacedBy(List.of("/new"), "0.3.0", Map.of())),
-                "install version 0.2");
+                "upgrade to version 0.2 first");
         refused(
                 () -> Requirements.goTogether(first, old.replacedBy(List.of("/new"), NEW, Map.of()), old),
-                "The node runs version 0.2.0");
-        refused(() -> Requirements.notFinal(new Release(0, 2), old), "There is no way back");
+                "the node runs version 0.2.0");
+        refused(() -> Requirements.notFinal(new Release(0, 2), old), "Cannot roll back");
         assertThat(Requirements.nothingToTakeBack(first, old).exitCode()).isEqualTo(ExitCode.VERSION_SKEW);
     }
 
@@ -139,6 +139,6 @@ class StandingTest {
         assertThat(Json.read(Json.write(running), Program.class)).isEqualTo(running);
 
         assertThatThrownBy(() -> Program.of(List.of("java", "com.example.Shop"), List.of(), "/", OLD))
-                .hasMessageContaining("another program than node-agent");
+                .hasMessageContaining("an application other than node-agent");
     }
 }

@@ -102,5 +102,5 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: etcd-c, cluster: c, instance: n1, certificate: node}
             exp_annotations:
-              summary: 'The certificate of node n1 ends in 10 days, and should have been renewed.'
-              description: 'Renew it, on its host: node-agent certs renew. What hinders that is in node.log.'
+              summary: 'The certificate of node n1 expires in 10 days and was not renewed automatically.'
+              description: 'Renew the certificate on that host: node-agent certs renew. Check node.log for renewal errors.'
