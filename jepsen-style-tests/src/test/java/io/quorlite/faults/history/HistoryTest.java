@@ -42,7 +42,10 @@ class HistoryTest {
                 new WorkloadRequest.InSql(new StoreRequest.Put("k", "v")),
                 new WorkloadRequest.LockAcquire("l", "me"),
                 new WorkloadRequest.LockExtend("l", "me"),
-                new WorkloadRequest.LockRelease("l", "me"));
+                new WorkloadRequest.LockRelease("l", "me"),
+                new WorkloadRequest.Restore(1_000, 20),
+                new WorkloadRequest.Import(1_000, 20),
+                new WorkloadRequest.HostileSql("SELECT zeroblob(1e9)"));
         KeyValue kv = new KeyValue("k", "v", 2, 4, 2, 7);
         List<Response> responses = List.of(
                 new Response.PutResult(5, kv),

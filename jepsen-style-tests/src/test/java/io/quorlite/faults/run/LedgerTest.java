@@ -69,10 +69,10 @@ class LedgerTest {
 
         assertThat(ledger.table())
                 .contains(
-                        "| faults | seeds | register | set | append | bank | kubernetes | watch | lease | lock | membership | sql-append | sql-bank | sql-register |")
+                        "| faults | seeds | register | set | append | bank | kubernetes | watch | lease | lock | membership | sql-append | sql-bank | sql-register | restore | hostile |")
                 .contains(
-                        "| kill-one | 12–18 |  |  |  | 5 / 4 / 3 · 2 |  |  |  | 5 / 4 / 3 · 2 † | 5 / 4 / 3 · 2 |  |  |  |")
-                .contains("| none | 18 |  |  |  |  |  |  |  |  | 5 / 4 / 3 · 2 |  |  |  |");
+                        "| kill-one | 12–18 |  |  |  | 5 / 4 / 3 · 2 |  |  |  | 5 / 4 / 3 · 2 † | 5 / 4 / 3 · 2 |  |  |  |  |  |")
+                .contains("| none | 18 |  |  |  |  |  |  |  |  | 5 / 4 / 3 · 2 |  |  |  |  |  |");
     }
 
     private Ledger open(String build) throws IOException {
