@@ -107,7 +107,9 @@ class BadStartTest {
         cluster.node(0).start();
 
         assertThat(cluster.node(0).awaitExit(60)).isEqualTo(CORRUPTION);
-        assertThat(cluster.node(0).output()).contains("damaged").contains(String.valueOf(segment.getFileName()));
+        assertThat(cluster.node(0).output())
+                .contains("is corrupt at offset")
+                .contains(String.valueOf(segment.getFileName()));
     }
 
     @Test

@@ -90,8 +90,8 @@ class FullDiskTest {
             Waiting.until("writes to be taken again", LIMIT, () -> put("again"));
         }
         assertThat(cluster.node(0).output())
-                .contains("refuses writes: its disk is full")
-                .contains("takes writes again");
+                .contains("rejects writes because its disk is nearly full")
+                .contains("accepts writes again");
     }
 
     @Test
@@ -173,7 +173,7 @@ class FullDiskTest {
 
         assertThat(cluster.node(0).awaitExit(60)).isEqualTo(NO_SPACE);
         assertThat(cluster.node(0).output())
-                .contains("no room is left on the disk of")
+                .containsPattern("the disk of \\S+ is full\\. Acknowledged writes are safe")
                 .doesNotContain("\tat ");
 
         disk.empty();

@@ -38,7 +38,7 @@ class LaggingMemberTest {
             long newest = ClusterFacts.awaitSameRevision(cluster);
             assertThat(cluster.node(lagging).output())
                     .as("its log says what it was sent")
-                    .contains("received the database of", "installed a copy");
+                    .contains("downloaded a snapshot from member", "installed a snapshot");
             ClusterFacts.nothingAcknowledgedIsLost(cluster, missed.acknowledged());
             ClusterFacts.allHashesAgree(cluster, newest);
         }

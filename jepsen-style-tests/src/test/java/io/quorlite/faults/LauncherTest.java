@@ -52,7 +52,7 @@ class LauncherTest {
                     .await(60);
 
             assertThat(command.exitCode()).as(heap).isEqualTo(2);
-            assertThat(command.err()).contains("'" + heap + "'", "64m or more");
+            assertThat(command.err()).contains("'" + heap + "'", "at least 64m");
         }
     }
 

@@ -24,7 +24,7 @@ class RehearsalTest {
         Command rehearsal = Command.run(Launcher.path(), folder, "warm-up", "--rehearse", folder.toString());
 
         assertThat(rehearsal.exitCode()).as(rehearsal.all()).isZero();
-        assertThat(rehearsal.all()).contains("makes newcomer a voter", "node alone stops");
+        assertThat(rehearsal.all()).contains("changes the role of newcomer to voter", "node alone is stopping");
     }
 
     /** Building the archive runs the same training with more rounds, and fails if the training fails. */
@@ -35,6 +35,6 @@ class RehearsalTest {
                 Command.run(Launcher.path(), folder, "warm-up", "--nodes", folder.toString(), "--rounds", "2");
 
         assertThat(rehearsal.exitCode()).as(rehearsal.all()).isZero();
-        assertThat(rehearsal.all()).contains("makes newcomer a voter", "node alone stops");
+        assertThat(rehearsal.all()).contains("changes the role of newcomer to voter", "node alone is stopping");
     }
 }

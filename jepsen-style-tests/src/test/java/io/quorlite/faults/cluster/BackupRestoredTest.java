@@ -50,7 +50,7 @@ class BackupRestoredTest {
             n1.ok("stop");
             assertThat(n1.exits(AgentNode.REFUSED, restoring).err())
                     .as("two clusters would go on")
-                    .contains("still runs, and would go on as the old cluster");
+                    .contains("is still running, and would continue as the old cluster");
             for (AgentNode node : cluster.nodes()) {
                 node.close();
                 delete(node.directory());
@@ -96,7 +96,7 @@ class BackupRestoredTest {
                         .replace("value of key", "value of kex")
                         .getBytes(StandardCharsets.ISO_8859_1));
         assertThat(n1.exits(CORRUPTION, "restore", damaged.toString(), "--yes").err())
-                .contains("cannot be used: its content was changed");
+                .contains("cannot be used: checksum mismatch");
         assertThat(n1.ok("restore", backup.toString(), "--dry-run").out())
                 .contains("Would move", "Nothing was changed.");
         assertThat(directories(cluster, "n1")).containsExactly("n1");

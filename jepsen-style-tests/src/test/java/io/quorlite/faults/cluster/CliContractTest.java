@@ -154,7 +154,7 @@ class CliContractTest {
         Waiting.until(
                 "the node to refuse them",
                 Duration.ofSeconds(30),
-                () -> n1.log().contains("the settings cannot be read again, the node goes on with those it has"));
+                () -> n1.log().contains("cannot reload the configuration, so the node keeps its current settings"));
         assertThat(n1.status().get("quotaBytes").getAsLong()).isEqualTo(2L << 30);
         Files.delete(byHand);
     }

@@ -91,7 +91,7 @@ class DemoTest {
         assumeTrue(Commands.has("script"), "no script, of util-linux, to make a terminal with");
         Process terminal = start("script", "-qfec", "'" + Launcher.path() + "' demo", "/dev/null");
         try (OutputStream keys = terminal.getOutputStream()) {
-            awaitText("k kills the leader");
+            awaitText("press k to kill the leader");
             remember(terminal);
 
             press(keys, 'k');
@@ -107,9 +107,9 @@ class DemoTest {
         }
         assertThat(output())
                 .containsPattern("(n\\d) is killed +it was the leader")
-                .containsPattern("(n\\d) leads +writes went on after \\d+ ms")
-                .containsPattern("no write lost +[1-9][\\d,]* acknowledged ones were read back")
-                .contains("no process and no file is left");
+                .containsPattern("(n\\d) leads +writes resumed after \\d+ ms")
+                .containsPattern("no write lost +[1-9][\\d,]* acknowledged writes were read back")
+                .contains("all demo processes and files were removed");
         awaitNothingLeft();
     }
 
@@ -117,7 +117,7 @@ class DemoTest {
     void killedDemoLeavesNoProcessesOrFiles() throws Exception {
         Process demo = start(Launcher.path().toString(), "demo", "--for", "1h");
         try {
-            awaitText("ask them");
+            awaitText("read the keys");
             remember(demo);
         } finally {
             demo.destroyForcibly().waitFor();

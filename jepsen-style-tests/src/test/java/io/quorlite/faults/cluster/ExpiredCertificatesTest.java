@@ -92,7 +92,7 @@ class ExpiredCertificatesTest {
 
         hasAGoodCertificate(away);
         assertThat(Files.readString(away.directory().resolve("node.log")))
-                .contains("the certificate of this node expired at");
+                .contains("this node's certificate expired at");
     }
 
     private void aWholeClusterComesBackAndNobodyElseDoes() throws Exception {

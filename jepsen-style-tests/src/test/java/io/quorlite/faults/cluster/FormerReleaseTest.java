@@ -92,10 +92,9 @@ class FormerReleaseTest {
         n5.ok("certs", "renew");
         n5.ok("sql", "app", "-c", "INSERT INTO step VALUES (2)");
 
-        for (AgentNode newcomer : List.of(n4, n5)) {
-            assertThat(Files.readString(newcomer.directory().resolve("node.log")))
-                    .contains("installed a copy");
-        }
+        // Release 0.2, which n4 runs, calls a snapshot a copy.
+        assertThat(Files.readString(n4.directory().resolve("node.log"))).contains("installed a copy");
+        assertThat(Files.readString(n5.directory().resolve("node.log"))).contains("installed a snapshot");
     }
 
     @SafetyVerdict
@@ -122,7 +121,7 @@ class FormerReleaseTest {
     private static void isTakenBack(AgentNode node, Path program) throws Exception {
         Command upgrade = node.begin(program, "upgrade", "run").await(UPGRADE_SECONDS);
         assertThat(upgrade.exitCode()).as(upgrade.all()).isNotZero();
-        assertThat(upgrade.err()).contains("serves again with version 0.2");
+        assertThat(upgrade.err()).contains("is serving again with version 0.2");
     }
 
     /** Upgrades one node and rolls it back. The old binary must continue with the data that the new one wrote. */
@@ -141,7 +140,8 @@ class FormerReleaseTest {
 
     /** Checks that after finalization both {@code upgrade rollback} and a direct start of the old binary fail. */
     private static void thereIsNoWayBack(FormerBuild former, AgentNode node) throws Exception {
-        assertThat(node.exits(VERSION_SKEW, "upgrade", "rollback").err()).contains("no way back");
+        assertThat(node.exits(VERSION_SKEW, "upgrade", "rollback").err())
+                .contains("Cannot roll back: the cluster is finalized");
         node.ok("stop");
         Command refused = node.begin(former.launcher(), "run").await(UPGRADE_SECONDS);
         assertThat(refused.exitCode()).as(refused.all()).isNotZero();

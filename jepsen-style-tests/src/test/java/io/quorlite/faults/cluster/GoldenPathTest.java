@@ -97,9 +97,10 @@ class GoldenPathTest {
         n2.ok("stop");
         n1.awaitStatus(DEGRADED);
         assertThat(n1.exits(AgentNode.REFUSED, "remove-node", "n3", "--yes").err())
-                .contains("Refused: removing n3 would leave 1 of 2 needed voters alive. Bring n2 back");
+                .contains(
+                        "Refused: removing n3 would leave 1 of the 2 healthy voters needed for a quorum. Bring n2 back");
         assertThat(n1.exits(DEGRADED, "defrag", "--cluster", "--pause", "0s").out())
-                .contains("n2: ", "Not all is done.");
+                .contains("n2: ", "Defragmentation is incomplete.");
         assertThat(n2.run("status").exitCode()).isEqualTo(NOT_RUNNING);
 
         n2.ok("start");
@@ -131,7 +132,7 @@ class GoldenPathTest {
     private static void leaveAndComeBack(AgentCluster cluster) throws Exception {
         AgentNode n1 = cluster.node(1);
         AgentNode n2 = cluster.node(2);
-        assertThat(n2.ok("leave", "--yes").out()).contains("n2 left cluster", "Its data stays in");
+        assertThat(n2.ok("leave", "--yes").out()).contains("n2 left cluster", "Its data remains in");
         assertThat(n1.members()).containsExactly("n1", "n3");
         Command started = n2.exits(CONFLICT, "start");
         assertThat(started.err()).contains("was removed from its cluster").doesNotContain("\tat ");

@@ -56,7 +56,7 @@ class InitAgainTest {
                 .toList();
         assertThat(node.run(arguments.toArray(String[]::new)).exitCode()).isNotZero();
 
-        assertThat(Files.readString(node.directory().resolve("node.log"))).contains("has the authority");
+        assertThat(Files.readString(node.directory().resolve("node.log"))).contains("uses the CA");
         assertThat(filesWith(node.pki(""), "PRIVATE KEY")).isEmpty();
         Files.delete(inTheWay);
         Files.delete(inTheWay.getParent());

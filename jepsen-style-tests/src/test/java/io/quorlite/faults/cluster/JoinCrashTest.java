@@ -61,8 +61,8 @@ class JoinCrashTest {
         killAt(n2, join, () -> has(n2, "joining"));
         killAt(n2, join, () -> has(n2, "pki/node.crt"));
         killAt(n2, join, () -> n2.process().isPresent());
-        killAt(n2, join, () -> n2.log().contains("knows leader="));
-        killAt(n2, join, () -> n2.log().contains("has members [n1, n2]"));
+        killAt(n2, join, () -> n2.log().contains("observed a leader change leader="));
+        killAt(n2, join, () -> n2.log().contains("the members are [n1, n2]"));
 
         RunningCommand command = n2.begin(join);
         until(command, () -> n2.process().isPresent());

@@ -46,7 +46,7 @@ class MonitoringTest {
     private static final Set<String> IDENTITIES = Set.of("instance", "job", "cluster", "To", "From");
 
     /** Panels of the exported dashboard that are empty for a healthy cluster before its first backup. */
-    private static final Set<String> EMPTY_AT_FIRST = Set.of("Refused or failed a second", "Last backup");
+    private static final Set<String> EMPTY_AT_FIRST = Set.of("Failed requests per second", "Last backup");
 
     @Test
     void etcdDashboardsAndAlertsWorkWithQuorlite() throws Exception {

@@ -44,16 +44,16 @@ class MovingTest {
             RealEtcd.run("etcdctl", "--endpoints", url(old), "snapshot", "save", snapshot);
             assertThat(node.ok("import", "--from", snapshot, "--dry-run").out()).contains(KEYS + " keys, ");
             assertThat(node.ok("import", "--from", url(old)).out())
-                    .contains(KEYS + " keys equal", "restore moved.db --yes");
+                    .contains(KEYS + " keys identical", "restore moved.db --yes");
             assertThat(contents(node.channel())).isEqualTo(stored);
 
             revisionsGoOnBehindThoseOfTheEtcd(node, cluster);
             assertThat(contents(node.channel())).isEqualTo(stored);
 
-            assertThat(node.ok("export", "--to", url(next)).out()).contains(KEYS + " keys equal");
+            assertThat(node.ok("export", "--to", url(next)).out()).contains(KEYS + " keys identical");
             assertThat(with(next, MovingTest::contents)).isEqualTo(stored);
             assertThat(node.ok("export", "--to", url(next)).out()).contains("only the differences are copied");
-            assertThat(node.exits(CONFLICT, "export", "--to", url(old)).err()).contains("has keys already");
+            assertThat(node.exits(CONFLICT, "export", "--to", url(old)).err()).contains("already has keys");
 
             toAClusterWithItsCertificates(node, cluster.node(2));
             assertThat(contents(cluster.node(2).channel())).isEqualTo(stored);

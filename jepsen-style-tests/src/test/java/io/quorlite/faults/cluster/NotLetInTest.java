@@ -104,11 +104,11 @@ class NotLetInTest {
         String guess = id(token) + ".AAAAAAAAAAAAAAAAAAAAAA";
         refused(
                 TOKEN,
-                "This cluster has no token " + id(token) + " with that secret",
+                "The join token " + id(token) + " is unknown to this cluster, or its secret is wrong",
                 endpoint + "/" + guess + "/" + pin);
         refused(
                 IDENTITY,
-                "Someone may be intercepting, or the cluster CA was replaced. Nothing was sent.",
+                "The connection may have been intercepted, or the cluster CA was replaced. Nothing was sent.",
                 endpoint + "/" + guess + "/sha256:" + "00".repeat(32));
         refused(
                 UNREACHABLE,

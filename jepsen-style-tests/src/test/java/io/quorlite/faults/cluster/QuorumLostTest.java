@@ -72,7 +72,7 @@ class QuorumLostTest {
                         old.name() + " to end, as its cluster is over",
                         Duration.ofMinutes(2),
                         () -> old.process().isEmpty());
-                assertThat(old.log()).contains("is over: n1 (");
+                assertThat(old.log()).contains("was replaced: 'recover force-single' turned n1 (");
             }
             n1.ok("status");
         }
@@ -82,7 +82,7 @@ class QuorumLostTest {
         assertThat(n2.exits(CONFLICT, "recover", "force-single").err()).contains("Stop it first: node-agent stop");
         assertThat(n3.exits(AgentNode.REFUSED, "recover", "force-single", "--i-accept-data-loss")
                         .err())
-                .contains("Refused: n2 runs, and its log cannot be compared while it does. Stop it");
+                .contains("Refused: n2 is running, so its Raft log cannot be compared. Stop it");
         n2.ok("stop");
         Command shorter = n3.exits(
                 AgentNode.REFUSED,
@@ -92,7 +92,7 @@ class QuorumLostTest {
                 "--compare",
                 n2.directory().toString());
         assertThat(shorter.err())
-                .contains("Refused: the log of n2 reaches further")
+                .contains("Refused: the Raft log of n2 (term ", ") is more up to date than that of n3 (term ")
                 .contains("Recover on n2 instead.");
     }
 
@@ -102,7 +102,7 @@ class QuorumLostTest {
                 n3.ok("recover", "inspect", "-o", "json").out());
         Command asked = n2.exits(AgentNode.REFUSED, "recover", "force-single", "--position", position.toString());
         assertThat(asked.out())
-                .contains("Not compared: n1. Writes that were acknowledged and are only there are lost.")
+                .contains("Not compared: n1. Acknowledged writes that exist only on those nodes will be lost.")
                 .contains("n2 becomes the only member of a new cluster, with all ");
         assertThat(asked.err()).contains("Nothing was changed.", "--i-accept-data-loss --data-dir " + n2.directory());
 
@@ -111,7 +111,8 @@ class QuorumLostTest {
                 .contains(
                         "new cluster",
                         "node n2 started",
-                        "Add the others again: here, for each, node-agent add-node --data-dir " + n2.directory())
+                        "To add each other node again, run here: node-agent add-node --data-dir " + n2.directory()
+                                + "; then: [on that node] node-agent join --reset <token>")
                 .contains("n1 at 127.", "n3 at " + n3.address() + ":  node-agent stop; node-agent reset --yes");
         assertThat(asideOf(n2.pki(""), "old-")).as("old certificates").hasSize(1);
         n2.forgetChannel();
@@ -119,7 +120,7 @@ class QuorumLostTest {
 
     /** Checks that a member with old data refuses to start, even after the new cluster has become unreachable. */
     private static void theOldMembersCannotComeBack(AgentNode n2, AgentNode n3) throws Exception {
-        String over = "is over: n2 (" + n2.address() + ":2380) was made a cluster of its own";
+        String over = "was replaced: 'recover force-single' turned n2 (" + n2.address() + ":2380) into the new cluster";
         assertThat(n3.exits(CONFLICT, "start").err()).contains(over, "node-agent join --reset <token>");
         assertThat(n2.members()).containsExactly("n2");
         n2.ok("stop");

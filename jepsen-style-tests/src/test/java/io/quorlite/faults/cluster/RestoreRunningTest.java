@@ -37,7 +37,7 @@ class RestoreRunningTest {
                 writes.awaitMore(WRITES);
                 away.ok("stop", "--yes");
                 String[] restoring = {"restore", backup.toString(), "--yes", "-o", "quiet"};
-                assertThat(n1.exits(AgentNode.REFUSED, restoring).err()).contains("n3 does not answer");
+                assertThat(n1.exits(AgentNode.REFUSED, restoring).err()).contains("no response from n3");
                 assertThat(watch.ended()).as("nothing was changed").isNull();
 
                 restored = Long.parseLong(

@@ -25,7 +25,7 @@ class ScheduledBackupsTest {
     void scheduledBackupsFailOverToAnotherNodeAndWarnOnFailure() throws Exception {
         try (AgentCluster cluster = AgentCluster.of(3)) {
             AgentNode leader = cluster.leader();
-            assertThat(leader.ok("backup", "schedule").out()).contains("12 h, and the newest 5 are kept");
+            assertThat(leader.ok("backup", "schedule").out()).contains("12 h, keeping the newest 5 backups");
 
             leader.ok("backup", "schedule", "--every", "5s", "--keep", "2");
             // the leader is busy, so a follower creates the backups
@@ -46,8 +46,8 @@ class ScheduledBackupsTest {
                 }
             }
             Waiting.until(
-                    "a warning", LIMIT, () -> leader.run("status").out().contains("WARNING: no backup could be made"));
-            assertThat(leader.log() + other.log()).contains("no backup could be made in " + file);
+                    "a warning", LIMIT, () -> leader.run("status").out().contains("WARNING: automatic backup failed"));
+            assertThat(leader.log() + other.log()).contains("scheduled backup to " + file + " failed");
             assertThat(files(other)).as("what a failure leaves").isNotEmpty();
         }
     }

@@ -63,8 +63,7 @@ class SecuredClusterTest {
         Path key = Files.writeString(cluster.folder().resolve("company.key"), authority.keyPem());
         for (AgentNode node : cluster.nodes(1, 2, 3)) {
             node.environment("NODE_AGENT_LOG_LEVEL", "debug"); // even debug logs must contain no secrets
-            node.environment(
-                    "NODE_AGENT_ELECTION_TIMEOUT", "3s"); // avoid spurious elections on a busy machine
+            node.environment("NODE_AGENT_ELECTION_TIMEOUT", "3s"); // avoid spurious elections on a busy machine
         }
         cluster.node(1).init("--ca-cert", certificate.toString(), "--ca-key", key.toString());
         for (AgentNode node : cluster.nodes(2, 3)) {
@@ -179,7 +178,7 @@ class SecuredClusterTest {
         X509Certificate before = shown(cluster.node(2));
         String others = serial(cluster.node(3));
 
-        assertThat(cluster.node(2).ok("certs", "renew").out()).contains("certificates are new");
+        assertThat(cluster.node(2).ok("certs", "renew").out()).contains("renewed this node's certificates");
 
         assertThat(shown(cluster.node(2))).isNotEqualTo(before);
         assertThat(serial(cluster.node(3))).isEqualTo(others);
@@ -206,7 +205,8 @@ class SecuredClusterTest {
                 .isTrue();
         assertThat(cluster.node(1).ok("certs", "status").out())
                 .contains("is being replaced", "Update and restart them by");
-        assertThat(cluster.node(1).exits(9, "certs", "rotate-ca").err()).contains("being replaced already");
+        assertThat(cluster.node(1).exits(9, "certs", "rotate-ca").err())
+                .contains("a CA rotation is already in progress");
         assertThat(probe.knock(Port.ETCD, old, client()))
                 .as("both are believed")
                 .matches(Outcome::letIn);
@@ -262,7 +262,7 @@ class SecuredClusterTest {
         }
         assertThat(revoked.exits(AgentNode.REFUSED, "certs", "revoke", "n3", "--yes")
                         .err())
-                .contains("shut itself out");
+                .contains("cannot revoke its own certificate");
 
         cluster.node(1).ok("certs", "revoke", "n3", "--yes");
 
@@ -324,10 +324,14 @@ class SecuredClusterTest {
 
         assertThat(inspected(node, "running", secrets))
                 .contains("\"applied", "quorlite_voters", "RUNNABLE", "pki/node.key", " DEBUG ", "CN=")
-                .doesNotContain("json is missing", "txt is missing");
+                .doesNotContain("json could not be collected", "txt could not be collected");
         node.kill();
         assertThat(inspected(node, "dead", secrets))
-                .contains("status.json is missing: The node agent does not run here", "pki/node.key", " DEBUG ", "CN=");
+                .contains(
+                        "status.json could not be collected: The node agent is not running on this host",
+                        "pki/node.key",
+                        " DEBUG ",
+                        "CN=");
     }
 
     /** Creates a support bundle, asserts that it contains no secrets, and returns its concatenated files. */
@@ -439,7 +443,7 @@ class SecuredClusterTest {
         for (JsonElement member : cluster.node(1).status().getAsJsonArray("members")) {
             JsonObject one = member.getAsJsonObject();
             if (one.get("name").getAsString().equals(node.name())) {
-                return one.toString().contains("knows no leader");
+                return one.toString().contains("has no leader");
             }
         }
         return false;

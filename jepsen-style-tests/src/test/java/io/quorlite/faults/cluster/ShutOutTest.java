@@ -35,17 +35,19 @@ class ShutOutTest {
 
             JsonObject status = n1.status();
             assertThat(status.get("faultTolerance").getAsInt()).isZero();
-            assertThat(n1.run("status").out()).contains("HA no (2 of 3 voters answer, tolerates 0 failures)");
+            assertThat(n1.run("status").out()).contains("HA no (2 of 3 voters respond, tolerates 0 failures)");
 
             assertThat(n1.exits(AgentNode.REFUSED, "certs", "revoke", "n3", "--yes")
                             .err())
-                    .contains("Refused: shutting out n3 would leave 1 of 2 needed voters alive. Bring n2 back");
+                    .contains(
+                            "Refused: blocking n3 would leave 1 of the 2 healthy voters needed for a quorum. Bring n2 back");
             n1.exits(DEGRADED, "status"); // and not NO_LEADER
             assertThat(n3.status().get("leader").isJsonNull()).isFalse();
 
             cluster.node(2).ok("start", "--timeout", "120s");
             n1.awaitStatus(AgentNode.OK);
-            assertThat(n1.ok("certs", "revoke", "n3", "--yes").out()).contains("until: node-agent remove-node n3");
+            assertThat(n1.ok("certs", "revoke", "n3", "--yes").out())
+                    .contains("To remove it: node-agent remove-node n3");
             Waiting.until(
                     "the cluster to count without n3",
                     Duration.ofSeconds(60),

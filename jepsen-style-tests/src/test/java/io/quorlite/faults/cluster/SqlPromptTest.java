@@ -91,7 +91,7 @@ class SqlPromptTest {
                 awaitText("sum 42");
                 type(keys, "SELECT 'un' || 'der way'; " + ENDLESS + "\n");
                 awaitText("under way");
-                interruptUntil("ended before it was done", keys);
+                interruptUntil("was cancelled", keys);
                 type(keys, ".quit\n");
                 assertThat(terminal.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS))
                         .isTrue();

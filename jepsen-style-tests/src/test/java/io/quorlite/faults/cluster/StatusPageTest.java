@@ -50,7 +50,7 @@ class StatusPageTest {
     private static void look(AgentCluster cluster, HeadlessBrowser browser, String address) throws Exception {
         AgentNode n1 = cluster.node(1);
         browser.open(address);
-        browser.awaitText("All is well", "0 nodes of 1", "n1", "leader", "n1 started");
+        browser.awaitText("Healthy", "0 nodes of 1", "n1", "leader", "n1 started");
         picture(browser, "one");
 
         // Make every poll return all events. Overlapping requests, as after a tab switch, also return duplicates.
@@ -58,11 +58,11 @@ class StatusPageTest {
                 + " ask(path.replace(/after=.*/, 'after=0'), how); } ''");
         cluster.node(2).joinBy(n1);
         cluster.node(3).joinBy(n1);
-        browser.awaitText("All is well", "1 node of 3", "n2 joined", "n3 joined");
+        browser.awaitText("Healthy", "1 node of 3", "n2 joined", "n3 joined");
         assertThat(browser.text()).containsOnlyOnce("n1 started");
 
         cluster.node(3).kill();
-        browser.awaitText("Works, but not all of it", "Start n3, or replace it", "n3 is gone");
+        browser.awaitText("Degraded", "Start n3, or remove and replace the failed node", "n3 is unreachable");
         assertThat(browser.evaluate("document.querySelector('#members .down').innerText"))
                 .contains("n3", "voter", "down", "not reachable");
         assertThat(browser.text()).doesNotContain("Invalid", "undefined", "NaN");
@@ -70,15 +70,15 @@ class StatusPageTest {
         picture(browser, "lost");
 
         n1.kill();
-        browser.awaitText("No answer", "The node agent does not run here");
+        browser.awaitText("No response", "The node agent is not running on this host");
         n1.ok("start");
-        browser.awaitText("Works, but not all of it");
+        browser.awaitText("Degraded");
         assertThat(browser.requests())
                 .allSatisfy(asked -> assertThat(asked).startsWith(address.replaceAll("/ui#.*", "/")));
 
         browser.open("about:blank");
         browser.open(address.replaceAll("#.*", ""));
-        browser.awaitText("No answer", "open the page by the whole address");
+        browser.awaitText("No response", "access key is missing or wrong");
     }
 
     private static void picture(HeadlessBrowser browser, String name) throws Exception {

@@ -56,7 +56,7 @@ class UpgradeTest {
 
             Command failed = typed(node, broken, "upgrade", "run");
             assertThat(failed.exitCode()).as(failed.all()).isEqualTo(CORRUPTION);
-            assertThat(failed.err()).contains("serves again", "it cannot read the data");
+            assertThat(failed.err()).contains("is serving again", "it cannot read the data");
             assertThat(node.runs(Launcher.path())).isTrue();
 
             RunningCommand killed = node.begin(

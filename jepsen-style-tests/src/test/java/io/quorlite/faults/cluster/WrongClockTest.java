@@ -66,11 +66,11 @@ class WrongClockTest {
         String token = cluster.node(1).token();
         clocks.get(2).set(TEN_MINUTES, 1);
         assertThat(newcomer.exits(AgentNode.PREFLIGHT, newcomer.joining(token)).err())
-                .containsPattern("The clock of this host is (9|10) min ahead of the cluster's; 5 s are allowed")
+                .containsPattern("This host's clock is (9|10) min ahead of the cluster's\\. The limit is 5 s")
                 .contains("chrony");
         clocks.get(2).set(TEN_MINUTES.negated(), 1);
         assertThat(newcomer.exits(AgentNode.PREFLIGHT, newcomer.joining(token)).err())
-                .containsPattern("The clock of this host is (9|10) min behind the cluster's; 5 s are allowed");
+                .containsPattern("This host's clock is (9|10) min behind the cluster's\\. The limit is 5 s");
         assertThat(cluster.node(1).members()).containsExactly("n1", "n2");
 
         clocks.get(2).set(Duration.ZERO, 1);

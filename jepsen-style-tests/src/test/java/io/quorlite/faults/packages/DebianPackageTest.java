@@ -40,7 +40,7 @@ class DebianPackageTest {
         isMadeAlike("1.2.0");
         try (HostCopy host = new HostCopy(folder)) {
             assertThat(printed(host, "dpkg -i " + older))
-                    .contains("There is no node on this host yet. Make one: node-agent init");
+                    .contains("There is no node on this host yet. Create one with node-agent init");
             assertThat(printed(host, "systemd-analyze verify node-agent.service 2>&1"))
                     .isEmpty();
             assertThat(printed(
@@ -54,12 +54,12 @@ class DebianPackageTest {
 
             assertThat(printed(host, "dpkg -i " + newer))
                     .contains("The node in " + NODE
-                            + " goes on with version 1.2.0-SNAPSHOT. Next: node-agent upgrade run\n");
+                            + " is still running version 1.2.0-SNAPSHOT. To upgrade it: node-agent upgrade run\n");
             assertThat(printed(host, PROGRAM)).isEqualTo("/usr/lib/quorlite/1.2.0-SNAPSHOT/runtime/bin/java\n");
             assertThat(printed(host, "readlink -f /usr/bin/node-agent"))
                     .isEqualTo("/usr/lib/quorlite/1.2.0/bin/node-agent\n");
             printed(host, "sed -i '2i [ \"$1\" != run ] || exit 11' /usr/lib/quorlite/1.2.0/bin/node-agent");
-            assertThat(host.run("node-agent upgrade run --yes").all()).contains("serves again");
+            assertThat(host.run("node-agent upgrade run --yes").all()).contains("is serving again");
             assertThat(printed(host, PROGRAM)).isEqualTo("/usr/lib/quorlite/1.2.0-SNAPSHOT/runtime/bin/java\n");
 
             printed(host, "dpkg -i " + newer); // reinstall, to undo the edit
@@ -75,7 +75,7 @@ class DebianPackageTest {
                             "ls -d /usr/lib/quorlite /etc/default/node-agent " + NODE + "/identity 2>/dev/null || :"))
                     .isEqualTo("/etc/default/node-agent\n" + NODE + "/identity\n");
 
-            assertThat(printed(host, "dpkg -P quorlite")).contains("The node's data stays: " + NODE);
+            assertThat(printed(host, "dpkg -P quorlite")).contains("The node's data was not deleted: " + NODE);
             assertThat(printed(host, "find /etc -name '*node-agent*'; stat -c %U " + NODE + "/identity"))
                     .isEqualTo("node-agent\n");
         }
