@@ -96,7 +96,7 @@ public final class CommandCodec {
             proposals.add(new Proposal(new RequestId(in.fixedLong(), in.number()), readCommand(in)));
         }
         if (in.remaining() > 0) {
-            throw in.malformed(in.remaining() + " trailing bytes");
+            throw in.malformed("trailing bytes: " + in.remaining());
         }
         return proposals;
     }

@@ -73,6 +73,6 @@ record BackupParts(BackupCalls calls, FormerData formerData, RestoreCalls restor
         return health.disk().canLend(needed)
                 ? ""
                 : "has " + health.disk().status().freeBytes()
-                        + " bytes of free disk space, too little for a restore that temporarily needs " + needed;
+                        + " bytes of free disk space, too little for a restore that temporarily needs " + needed + " bytes";
     }
 }

@@ -118,7 +118,7 @@ public final class RolePlanner {
                 : promote(
                         best,
                         unfit,
-                        "only " + fitVoters.size() + " of the target of " + votersWanted + " voters are available");
+                        "only " + fitVoters.size() + " of " + votersWanted + " voters are available");
     }
 
     /** Demotes a surplus voter, starting with those that are offline, draining or pinned to another role. */
@@ -269,7 +269,7 @@ public final class RolePlanner {
                 .map(m -> new RoleChange(
                         m.id(),
                         Role.STANDBY,
-                        "only " + fitStandbys().size() + " of the target of " + targets.standbys()
+                        "only " + fitStandbys().size() + " of " + targets.standbys()
                                 + " standbys are available"))
                 .orElse(null);
     }

@@ -102,7 +102,7 @@ class CommandCodecTest {
 
         assertThatThrownBy(() -> CommandCodec.decode(Arrays.copyOf(entry, entry.length + 1)))
                 .isInstanceOf(MalformedCommandException.class)
-                .hasMessageContaining("1 trailing bytes");
+                .hasMessageContaining("trailing bytes: 1");
     }
 
     @Test
