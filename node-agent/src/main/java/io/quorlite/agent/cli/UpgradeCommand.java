@@ -98,7 +98,7 @@ final class UpgradeCommand extends AgentCommand {
     /** Returns the next command. {@code upgrade run} is meant for the nodes that are not upgraded yet. */
     private static String suggestion(Standing standing) {
         return standing.next().equals("upgrade run")
-                ? Suggestion.on("those nodes", standing.next())
+                ? Suggestion.on("each of them", standing.next())
                 : "node-agent " + standing.next();
     }
 

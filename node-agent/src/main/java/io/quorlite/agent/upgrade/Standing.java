@@ -51,7 +51,7 @@ public record Standing(State state, String text, String next) {
                     untouched
                             ? "All nodes run an older version than this binary (" + program
                                     + "). To check whether they can be upgraded:"
-                            : "Still to be upgraded: " + names + ". On each of them, run with the newer binary:",
+                            : "Still to be upgraded: " + names + ". Run with the newer binary:",
                     untouched ? "upgrade check" : "upgrade run");
         }
         if (goal.compareTo(cluster) > 0) {

@@ -91,7 +91,7 @@ public final class UpgradeCheck {
         return pass(
                 "clients",
                 voters > 2
-                        ? "are served throughout, because nodes restart one at a time"
+                        ? "served throughout, because nodes restart one at a time"
                         : "must wait a few seconds while " + (voters == 1 ? "the only voter" : "each of the two voters")
                                 + " restarts");
     }
